@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Another program fills the disk of a master to the last byte, on a small disk of its own. */
+/** Runs masters on a small dedicated disk that another program fills completely. */
 @Tag("long")
 class FullDiskTest {
   private static final int MIB = 1 << 20;
@@ -90,12 +90,12 @@ class FullDiskTest {
   }
 
   @Test
-  void whatChangesIsRefusedReadsGoOnAndItResumes() throws Exception {
+  void refusesChangesAndServesReadsUntilSpaceIsFreed() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 400)) {
       String address = "127.0.0.1:" + FreePorts.row(2);
       MasterConfig config = formatted(List.of(address), 0, disk.path().resolve("master"));
       try (MasterServer server = start(config)) {
-        createSomewhere(List.of(address), "/before");
+        createOnLeader(List.of(address), "/before");
         disk.fill();
 
         MasterReply.Failed refused =
@@ -123,7 +123,7 @@ class FullDiskTest {
   }
 
   @Test
-  void whatACrashLeftOfASnapshotMakesRoomForTheStart() throws Exception {
+  void deletesUnfinishedSnapshotsToMakeRoomForAStart() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 400)) {
       Path directory = disk.path().resolve("master");
       MasterConfig config = formatted(List.of("127.0.0.1:" + FreePorts.row(2)), 0, directory);
@@ -140,7 +140,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aLeaderWithoutRoomHandsOverAndAFollowerWithoutRoomComesBack() throws Exception {
+  void aFullLeaderTransfersLeadershipAndRecoversAsAFollower() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 400)) {
       List<String> quorum = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
@@ -162,10 +162,10 @@ class FullDiskTest {
                   }
                   return leads(full);
                 });
-        createSomewhere(quorum, "/before");
+        createOnLeader(quorum, "/before");
         disk.fillBut(64 << 20);
         await().atMost(PATIENCE).until(() -> leads(second) || leads(third));
-        createSomewhere(quorum, "/meanwhile");
+        createOnLeader(quorum, "/meanwhile");
         disk.fill();
 
         for (int round = 0; faults.isEmpty() && round < 100; round++) {
@@ -177,12 +177,12 @@ class FullDiskTest {
             () -> String.valueOf(faults.peek()));
         full.kill();
         disk.free();
-        try (MasterServer back = start(small)) {
+        try (MasterServer rejoined = start(small)) {
           await()
               .atMost(PATIENCE)
               .until(
                   () ->
-                      back.log().log().appliedIndex()
+                      rejoined.log().log().appliedIndex()
                           >= (leads(second) ? second : third).log().log().committedIndex());
         }
       }
@@ -190,9 +190,9 @@ class FullDiskTest {
   }
 
   /**
-   * What Ratis writes to a full disk leaves an empty file in the place of the vote, which a master
-   * notices after up to 20 s. How many meet it is up to the moment: one that ends leaves a little
-   * room, in which another may be elected. So both votes are taken by hand once it is over.
+   * On a full disk Ratis leaves an empty vote file, which a master notices within 20 s. How many
+   * masters hit that depends on timing, because one that stops frees a little space. So the test
+   * erases both followers' votes afterwards.
    */
   @Test
   void mastersThatShareAFullDiskCannotVoteAndAllComeBack() throws Exception {
@@ -206,13 +206,13 @@ class FullDiskTest {
         configs.add(formatted(quorum, i, disk.path().resolve("m" + i)));
       }
       List<MasterServer> servers = startAll(configs);
-      createSomewhere(quorum, "/before");
+      createOnLeader(quorum, "/before");
       await()
           .atMost(PATIENCE)
           .until(() -> servers.stream().allMatch(each -> each.log().log().appliedIndex() >= 0));
       MasterServer leader = servers.stream().filter(each -> leads(each)).findFirst().orElseThrow();
       disk.fill();
-      MasterConfig led = configs.get(servers.indexOf(leader));
+      MasterConfig leaderConfig = configs.get(servers.indexOf(leader));
       servers.remove(leader);
       var killed = CompletableFuture.runAsync(leader::kill);
       await()
@@ -231,18 +231,18 @@ class FullDiskTest {
       servers.forEach(MasterServer::kill);
       disk.free();
       for (MasterConfig each : configs) {
-        if (!each.equals(led)) {
+        if (!each.equals(leaderConfig)) {
           eraseVote(each.directory());
         }
       }
 
-      List<MasterServer> again = startAll(configs);
-      createSomewhere(quorum, "/after");
+      List<MasterServer> restarted = startAll(configs);
+      createOnLeader(quorum, "/after");
       assertTrue(
           quorum.stream()
               .map(each -> ask(each, new MasterRequest.Stat("/before")))
               .anyMatch(MasterReply.Status.class::isInstance));
-      again.forEach(MasterServer::close);
+      restarted.forEach(MasterServer::close);
     }
   }
 
@@ -275,7 +275,7 @@ class FullDiskTest {
     return ask(address, creation(path));
   }
 
-  /** At the same time, so that what fills the log does not wait for a sync each. */
+  /** Creates files concurrently, so that they share syncs. */
   private void createMany(String address, int round) {
     List<CompletableFuture<MasterReply>> replies = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -286,10 +286,10 @@ class FullDiskTest {
   }
 
   /**
-   * At whoever leads, which may be another one after each question. The log is ready a moment
-   * before its master leads, and says so to whoever asks in between.
+   * Retries the creation on all masters until one succeeds. The leader may change, and a master
+   * refuses requests for a moment after its log is ready.
    */
-  private void createSomewhere(List<String> quorum, String path) {
+  private void createOnLeader(List<String> quorum, String path) {
     MasterRequest creation = creation(path);
     await()
         .atMost(PATIENCE)

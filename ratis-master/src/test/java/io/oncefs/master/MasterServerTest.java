@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real masters on loopback: Ratis, RocksDB and gRPC. */
+/** Runs three real masters on loopback, with Ratis, RocksDB and gRPC. */
 @Tag("long")
 class MasterServerTest {
   private static final ClusterId CLUSTER = new ClusterId(new Id128(11, 12));
@@ -73,7 +73,7 @@ class MasterServerTest {
       configs.add(config);
       servers.add(start(config));
     }
-    // The vote of one that has no entry does not count.
+    // The vote of a master with an empty log does not count.
     await()
         .atMost(PATIENCE)
         .until(() -> servers.stream().allMatch(each -> each.log().log().appliedIndex() >= 0));
@@ -100,7 +100,7 @@ class MasterServerTest {
         "test");
   }
 
-  /** Each waits for a second until its log has ended: all at the same time. */
+  /** Stops the masters in parallel, because closing a log takes about a second. */
   private void stopAll() {
     servers.parallelStream().forEach(MasterServer::close);
     servers.clear();
@@ -115,7 +115,7 @@ class MasterServerTest {
   }
 
   @Test
-  void aKilledLeaderChangesNothingAndComesBack() throws IOException {
+  void aKilledLeaderLosesNothingAndRejoins() throws IOException {
     MasterRequest create =
         new MasterRequest.CreateFile(
             new RequestId(host.entropy().nextId(), 1), "/d/f", FileOptions.DEFAULT, true, true);
@@ -126,27 +126,27 @@ class MasterServerTest {
     servers.remove(leader);
     leader.kill();
 
-    assertEquals(first, askLeader(create), "the retry hears the first result");
+    assertEquals(first, askLeader(create), "the retry gets the first result");
     MasterReply second =
         askLeader(
             new MasterRequest.Rename(
                 new RequestId(host.entropy().nextId(), 2), "/d/f", "/d/g", false));
     assertInstanceOf(MasterReply.Status.class, second);
 
-    MasterServer again = start(configs.get(number));
-    servers.add(again);
+    MasterServer restarted = start(configs.get(number));
+    servers.add(restarted);
     await()
         .atMost(PATIENCE)
         .until(
             () ->
-                ask(again.config().address(), new MasterRequest.Stat("/d/g"))
+                ask(restarted.config().address(), new MasterRequest.Stat("/d/g"))
                     instanceof MasterReply.Status);
-    await().atMost(PATIENCE).until(() -> again.status().counts().requests() == 2);
+    await().atMost(PATIENCE).until(() -> restarted.status().counts().requests() == 2);
   }
 
   @Test
-  void theClaimOfALeaderIsBorneOutByAFollowerUntilAnotherIsElected() {
-    MasterRequest.Query look = new MasterRequest.Stat("/");
+  void aFollowerConfirmsALeadersClaimUntilAnotherIsElected() {
+    MasterRequest.Query query = new MasterRequest.Stat("/");
     MasterServer leader = readyLeader();
     MasterServer follower =
         servers.stream().filter(each -> each != leader).findFirst().orElseThrow();
@@ -155,15 +155,15 @@ class MasterServerTest {
             await()
                 .atMost(PATIENCE)
                 .until(
-                    () -> ask(leader.config().address(), new MasterRequest.Witnessed(look)),
+                    () -> ask(leader.config().address(), new MasterRequest.Witnessed(query)),
                     MasterReply.Claimed.class::isInstance);
-    assertEquals(askLeader(look), claimed.reply());
+    assertEquals(askLeader(query), claimed.reply());
     assertTrue(claimed.claim().isConfirmedBy(List.of(identity(follower))));
     assertFalse(claimed.claim().isConfirmedBy(List.of(identity(leader))));
     await()
         .atMost(PATIENCE)
         .until(
-            () -> ask(follower.config().address(), new MasterRequest.Witnessed(look)),
+            () -> ask(follower.config().address(), new MasterRequest.Witnessed(query)),
             claimed.reply()::equals);
 
     servers.remove(leader);
@@ -207,10 +207,10 @@ class MasterServerTest {
   }
 
   @Test
-  void aLeaderThatIsToEndHandsOverBeforeItDoes() {
+  void aLeaderTransfersLeadershipBeforeShutdown() {
     MasterServer leader = readyLeader();
     long term = leader.log().term();
-    // Both others have to be known to answer: who leads was elected just now.
+    // The leader was just elected, so wait until it has heard from both followers.
     await()
         .atMost(PATIENCE)
         .until(() -> Integer.valueOf(3).equals(leader.log().votersResponsive()));
@@ -222,7 +222,7 @@ class MasterServerTest {
   }
 
   @Test
-  void oneOfThreeBeginsANewQuorumWithAllItKnewAndGivesNoIdTwice() throws IOException {
+  void restoresANewQuorumFromOneMasterWithoutReusingIds() throws IOException {
     MasterReply.Status before = create(1, "/kept");
     MasterServer survivor =
         servers.stream().filter(each -> !each.log().leaderReady()).findFirst().orElseThrow();
@@ -230,8 +230,8 @@ class MasterServerTest {
     MasterConfig config = survivor.config();
     stopAll();
 
-    Path left = config.directory().resolveSibling("left");
-    Files.move(config.directory(), left);
+    Path remains = config.directory().resolveSibling("left");
+    Files.move(config.directory(), remains);
     long beyond = 1L << 60;
     MetadataRestore restore =
         new MetadataRestore(CLUSTER, MasterConfig.logAddress(config.address()), beyond, host);
@@ -239,9 +239,9 @@ class MasterServerTest {
     MetadataRestore other =
         new MetadataRestore(
             new ClusterId(new Id128(3, 4)), MasterConfig.logAddress(config.address()), 0, host);
-    IOException refused = assertThrows(IOException.class, () -> other.restore(left, foreign));
+    IOException refused = assertThrows(IOException.class, () -> other.restore(remains, foreign));
     assertTrue(String.valueOf(refused.getMessage()).contains(CLUSTER.toString()));
-    MetadataRestore.Restored restored = restore.restore(left, config.directory());
+    MetadataRestore.Restored restored = restore.restore(remains, config.directory());
     assertTrue(restored.position().index() > 0);
 
     MasterServer alone = start(config);
@@ -251,13 +251,14 @@ class MasterServerTest {
     MasterReply.Status after = create(2, "/new");
     assertTrue(
         after.status().file().value() > before.status().file().value() + beyond, after::toString);
-    // What was left behind is as it was, and still good for another attempt.
-    assertEquals(restored.position(), restore.restore(left, directory.resolve("again")).position());
+    // The source is unchanged, and can be restored again.
+    assertEquals(
+        restored.position(), restore.restore(remains, directory.resolve("again")).position());
   }
 
-  /** The masters of the first attempt have given ids, too. */
+  /** The masters of the first restore may have allocated ids too. */
   @Test
-  void anotherRestoreFromTheSameBackupGivesOtherIds() {
+  void aLaterRestoreOfTheSameBackupUsesHigherIds() {
     long first = MetadataRestore.idFloor(1_800_000_000_000L);
     long second = MetadataRestore.idFloor(1_800_000_060_000L);
     assertTrue(second - first >= 1L << 32, () -> first + " and " + second);
@@ -277,7 +278,7 @@ class MasterServerTest {
   }
 
   @Test
-  void aPortInUseIsNamedAndNothingIsLeftBehind() throws IOException {
+  void reportsAPortInUseAndReleasesItsResources() throws IOException {
     MasterServer stopped = servers.remove(0);
     MasterConfig config = stopped.config();
     stopped.close();
@@ -288,7 +289,7 @@ class MasterServerTest {
     servers.add(start(config));
   }
 
-  /** Asks one master after the other until one answers as a leader does. */
+  /** Sends the request to each master in turn, until one gives a definite reply. */
   private MasterReply askLeader(MasterRequest request) {
     AtomicReference<MasterReply> answer = new AtomicReference<>();
     await()
@@ -310,7 +311,7 @@ class MasterServerTest {
     return answer.get();
   }
 
-  /** The reply, or null if there is none. */
+  /** Returns the reply, or null if the call failed. */
   private MasterReply ask(String address, MasterRequest request) {
     CompletableFuture<MasterReply> reply = new CompletableFuture<>();
     calls.call(

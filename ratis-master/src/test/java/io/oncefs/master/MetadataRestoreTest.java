@@ -50,7 +50,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** From a backup of two files to the directory of a new master; none runs. */
+/**
+ * Restores a backup with two files into the directory of a new master, without running a master.
+ */
 @Tag("long")
 class MetadataRestoreTest {
   private static final ClusterId CLUSTER = new ClusterId(new Id128(11, 12));
@@ -62,7 +64,7 @@ class MetadataRestoreTest {
   private Path backup;
   private int restores;
 
-  /** As it was with no file, and with one. */
+  /** The RocksDB manifests from when the tables had no file, and one file. */
   private final List<byte[]> earlierManifests = new ArrayList<>();
 
   @BeforeEach
@@ -92,9 +94,9 @@ class MetadataRestoreTest {
     for (Path each : files(master, "")) {
       assertTrue(Files.getPosixFilePermissions(each).contains(PosixFilePermission.OWNER_WRITE));
     }
-    List<Result> again =
-        look(master, tables -> List.of(create(tables, "/a"), create(tables, "/b")));
-    again.forEach(each -> assertInstanceOf(Result.Refused.class, each));
+    List<Result> second =
+        withTables(master, tables -> List.of(create(tables, "/a"), create(tables, "/b")));
+    second.forEach(each -> assertInstanceOf(Result.Refused.class, each));
   }
 
   @Test
@@ -117,51 +119,51 @@ class MetadataRestoreTest {
             kind.create(directory, "shelf"),
             below -> RocksTables.open(below, RocksMemory.small()));
     Path third = restore(copy.directory(), NOW_MILLIS);
-    assertInstanceOf(Result.Refused.class, look(third, tables -> create(tables, "/b")));
+    assertInstanceOf(Result.Refused.class, withTables(third, tables -> create(tables, "/b")));
   }
 
   @Test
-  void aBackupThatLostItsEndIsRefusedUnderAnyName() throws IOException {
-    cutManifest(1);
+  void refusesATruncatedBackupUnderAnyName() throws IOException {
+    truncateManifest(1);
     assertRefused(Files.move(backup, backup.resolveSibling("monday")));
   }
 
   @Test
-  void oneThatDoesNotSayWhereItEndsIsHeldToItsNameOrElseToNotBeingEmpty() throws IOException {
+  void aBackupWithoutANameFileMustMatchItsDirectoryNameOrBeNonEmpty() throws IOException {
     Files.delete(backup.resolve("name"));
     Path renamed = Files.move(backup, backup.resolveSibling("monday"));
     assertEquals(END, at(NOW_MILLIS).restore(renamed, directory.resolve("new")).position());
 
     Files.move(renamed, backup);
-    cutManifest(1);
+    truncateManifest(1);
     assertRefused(backup);
-    cutManifest(0);
+    truncateManifest(0);
     assertRefused(Files.move(backup, renamed));
   }
 
   @Test
-  void aLaterRestoreGivesHigherIdsWhateverItBeginsWith() throws IOException {
+  void aLaterRestoreUsesHigherIdsWhateverItsSource() throws IOException {
     Path first = restore(backup, NOW_MILLIS);
-    Path again = restore(backup, NOW_MILLIS + 1_000);
-    Path chained = restore(again, NOW_MILLIS + 2_000);
+    Path second = restore(backup, NOW_MILLIS + 1_000);
+    Path chained = restore(second, NOW_MILLIS + 2_000);
     Path fromTheOldest = restore(backup, NOW_MILLIS + 3_000);
     assertIdsRise(chained, fromTheOldest);
-    assertIdsRise(first, again);
-    assertIdsRise(again, chained);
+    assertIdsRise(first, second);
+    assertIdsRise(second, chained);
   }
 
   @Test
   void idsRiseAlsoFromAStateThatIsAheadOfTheClock() throws IOException {
     Path ahead = restore(backup, NOW_MILLIS + 86_400_000);
     Path first = restore(ahead, NOW_MILLIS);
-    Path again = restore(ahead, NOW_MILLIS + 1_000);
+    Path second = restore(ahead, NOW_MILLIS + 1_000);
     assertIdsRise(ahead, first);
-    assertIdsRise(first, again);
+    assertIdsRise(first, second);
   }
 
   private static void assertIdsRise(Path earlier, Path later) throws IOException {
-    List<Long> before = look(earlier, MetadataRestoreTest::nextIds);
-    List<Long> after = look(later, MetadataRestoreTest::nextIds);
+    List<Long> before = withTables(earlier, MetadataRestoreTest::nextIds);
+    List<Long> after = withTables(later, MetadataRestoreTest::nextIds);
     for (int i = 0; i < before.size(); i++) {
       assertTrue(after.get(i) > before.get(i) + 1_000_000, () -> before + ", then " + after);
     }
@@ -183,8 +185,8 @@ class MetadataRestoreTest {
     assertFalse(Files.exists(target));
   }
 
-  /** RocksDB opens it without a word, with so many files. */
-  private void cutManifest(int files) throws IOException {
+  /** Truncates the manifest to when it had this many files. RocksDB opens that without an error. */
+  private void truncateManifest(int files) throws IOException {
     Path manifest = manifest(backup);
     int length = earlierManifests.get(files).length;
     Files.write(manifest, Arrays.copyOf(Files.readAllBytes(manifest), length));
@@ -206,8 +208,8 @@ class MetadataRestoreTest {
     return new MetadataRestore(CLUSTER, LOG, 0, new StoppedHost(wallMillis));
   }
 
-  /** At the tables that this master would start with. */
-  private static <T> T look(Path master, Function<TableStore, T> body) throws IOException {
+  /** Runs the body on the tables that this master would start with. */
+  private static <T> T withTables(Path master, Function<TableStore, T> body) throws IOException {
     MasterStorage storage = UnsafeRecovery.openCopy(master);
     try (TableStore tables = RocksTables.open(storage.tables(), RocksMemory.small())) {
       new UnsafeRecovery(storage, tables, new MasterState(tables)::apply).replay();

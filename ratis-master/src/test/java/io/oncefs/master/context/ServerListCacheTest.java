@@ -12,18 +12,18 @@ class ServerListCacheTest {
   private final Fixture state = new Fixture();
 
   @Test
-  void aRosterIsReadAgainOnceItIsNotTrueAnyMore() {
-    ServerListCache rosters = new ServerListCache();
+  void reloadsTheListOnlyAfterAServerChanges() {
+    ServerListCache cache = new ServerListCache();
     state.register(1, 1);
-    assertEquals(1, state.look(rosters::get).servers().size());
+    assertEquals(1, state.read(cache::get).servers().size());
     state.register(2, 1);
-    assertEquals(2, state.look(rosters::get).servers().size());
-    assertSame(state.look(rosters::get), state.look(rosters::get), "and not without need");
+    assertEquals(2, state.read(cache::get).servers().size());
+    assertSame(state.read(cache::get), state.read(cache::get), "an unchanged list is cached");
     state.register(2, 2);
-    assertEquals(2, state.look(rosters::get).servers().get(1).generation().value());
+    assertEquals(2, state.read(cache::get).servers().get(1).generation().value());
     state.apply(new Command.AssignDuty(Fixture.store(1), AdminState.LEAVING, 0));
-    assertEquals(AdminState.LEAVING, state.look(rosters::get).adminState(Fixture.store(1)).state());
+    assertEquals(AdminState.LEAVING, state.read(cache::get).adminState(Fixture.store(1)).state());
     state.apply(new Command.AssignDuty(Fixture.store(1), AdminState.FORGOTTEN, 0));
-    assertEquals(1, state.look(rosters::get).servers().size());
+    assertEquals(1, state.read(cache::get).servers().size());
   }
 }

@@ -74,7 +74,7 @@ class AccessTest {
 
     // Through a stale row, the walk would go from /p/a to /p/a/d and never end.
     boolean reached =
-        state.look(
+        state.read(
             rows -> new PermissionIndex(rows).canReach(BOB, new FileTree(rows).existing(file)));
     assertTrue(reached);
   }
@@ -113,7 +113,7 @@ class AccessTest {
   }
 
   private List<Boolean> covered(List<FileId> files) {
-    return state.look(
+    return state.read(
         rows ->
             files.stream()
                 .map(

@@ -53,7 +53,7 @@ class ChunkTableTest {
   }
 
   @Test
-  void whoComesSecondToOpenATailGetsTheOneThatIsOpen() {
+  void aSecondOpenTailReturnsTheOpenTail() {
     ChunkInfo first = state.tail(file, null);
     Result.Tail second =
         assertInstanceOf(Result.Tail.class, state.openTail(file, null, candidate(3, 1)));
@@ -62,7 +62,7 @@ class ChunkTableTest {
   }
 
   @Test
-  void aTailIsNotOpenedBehindAChunkThatIsNoLongerTheLast() {
+  void refusesATailAfterAChunkThatIsNoLongerTheLast() {
     ChunkId first = sealed(null, position(3, 100));
     ChunkId second = sealed(first, position(2, 50));
     refused(Code.STALE, state.openTail(file, first, candidate(1, 1), candidate(2, 1)));
@@ -70,14 +70,14 @@ class ChunkTableTest {
   }
 
   @Test
-  void aServerThatHasStartedAgainIsPassedOver() {
+  void skipsARestartedServer() {
     state.register(2, 2);
     ChunkInfo tail = state.tail(file, null);
     assertEquals(List.of(store(1), store(3)), stores(tail.description().replicas()));
   }
 
   @Test
-  void withFewerThanTheMinimumNothingIsOpenedAndTheNumbersAreNamed() {
+  void refusesATailWithTooFewServersAndReportsTheCounts() {
     Result.Refused refused =
         refused(Code.UNAVAILABLE, state.openTail(file, null, candidate(1, 1), candidate(1, 1)));
     assertTrue(refused.message().contains("at least 2"), refused.message());
@@ -87,7 +87,7 @@ class ChunkTableTest {
   }
 
   @Test
-  void theFirstSealLoggedDecidesAndLaterOnesHearIt() {
+  void theFirstSealDecidesAndLaterOnesReturnIt() {
     ChunkId tail = state.tail(file, null).description().chunk();
     Result.Decided first = decided(state.seal(tail, position(5, 500), 1, 2));
     Result.Decided second = decided(state.seal(tail, position(4, 400), 3));
@@ -108,10 +108,10 @@ class ChunkTableTest {
   }
 
   @Test
-  void aSealAtZeroTakesTheChunkOutAndTheNextTailInheritsThePredecessor() {
+  void aSealAtZeroRemovesTheChunkAndTheNextTailInheritsItsPredecessor() {
     ChunkId first = sealed(null, position(3, 100));
-    ChunkId misfired = state.tail(file, first).description().chunk();
-    decided(state.seal(misfired, Position.ZERO));
+    ChunkId neverStarted = state.tail(file, first).description().chunk();
+    decided(state.seal(neverStarted, Position.ZERO));
     assertEquals(1, row().chunks());
     ChunkInfo next = state.tail(file, first);
     assertEquals(first, next.description().predecessor().chunk());
@@ -120,18 +120,18 @@ class ChunkTableTest {
   }
 
   @Test
-  void theDecisionAboutAChunkThatWasTakenOutCanStillBeRead() {
-    ChunkId misfired = state.tail(file, null).description().chunk();
-    state.seal(misfired, Position.ZERO);
+  void theSealOfARemovedChunkCanStillBeRead() {
+    ChunkId neverStarted = state.tail(file, null).description().chunk();
+    state.seal(neverStarted, Position.ZERO);
     ChunkInfo info =
-        state.look(rows -> new ChunkIndex(rows).info(new ChunkIndex(rows).row(misfired)));
+        state.read(rows -> new ChunkIndex(rows).info(new ChunkIndex(rows).row(neverStarted)));
     assertEquals(Position.ZERO, info.sealedAt());
     assertEquals(List.of(), info.description().replicas());
-    assertFalse(decided(state.seal(misfired, position(4, 4), 1)).first());
+    assertFalse(decided(state.seal(neverStarted, position(4, 4), 1)).first());
   }
 
   @Test
-  void thePredecessorSaysWhereItWasSealedAndWhoHoldsIt() {
+  void thePredecessorHasItsSealPositionAndValidReplicas() {
     ChunkId first = state.tail(file, null).description().chunk();
     state.seal(first, position(3, 100), 2, 3);
     var predecessor = state.tail(file, first).description().predecessor();
@@ -142,17 +142,20 @@ class ChunkTableTest {
   @Test
   void theNextTailIsOpenedInTheEntryThatSeals() {
     ChunkId first = state.tail(file, null).description().chunk();
-    Result.Decided decided = decided(state.sealAndGoOn(first, position(3, 100), List.of(store(1))));
+    Result.Decided decided =
+        decided(state.sealAndOpenNext(first, position(3, 100), List.of(store(1))));
     assertTrue(decided.nextTail().opened());
     assertEquals(first, decided.nextTail().chunk().description().predecessor().chunk());
     assertEquals(2, row().chunks());
   }
 
   @Test
-  void whoSealsTooLateAndWantsATailGetsTheOneThatIsOpen() {
+  void aLateSealThatWantsATailGetsTheOpenOne() {
     ChunkId first = state.tail(file, null).description().chunk();
-    Result.Decided winner = decided(state.sealAndGoOn(first, position(3, 100), List.of(store(1))));
-    Result.Decided loser = decided(state.sealAndGoOn(first, position(2, 90), List.of(store(2))));
+    Result.Decided winner =
+        decided(state.sealAndOpenNext(first, position(3, 100), List.of(store(1))));
+    Result.Decided loser =
+        decided(state.sealAndOpenNext(first, position(2, 90), List.of(store(2))));
     assertEquals(winner.nextTail().chunk(), loser.nextTail().chunk());
     assertFalse(loser.nextTail().opened());
   }
@@ -161,7 +164,8 @@ class ChunkTableTest {
   void aDeletedFileIsSealedWithoutSuccessorAndTakesNoTail() {
     ChunkId first = state.tail(file, null).description().chunk();
     state.delete("/f");
-    assertNull(decided(state.sealAndGoOn(first, position(3, 100), List.of(store(1)))).nextTail());
+    assertNull(
+        decided(state.sealAndOpenNext(first, position(3, 100), List.of(store(1)))).nextTail());
     refused(Code.NOT_FOUND, state.openTail(file, first, candidate(1, 1), candidate(2, 1)));
   }
 
@@ -178,7 +182,7 @@ class ChunkTableTest {
   }
 
   @Test
-  void everyReplicaIsToldUntilItConfirms() {
+  void aSealStaysUnconfirmedUntilEachReplicaConfirmsIt() {
     ChunkId tail = state.tail(file, null).description().chunk();
     state.seal(tail, position(5, 500), 1, 2);
     for (int store = 1; store <= 3; store++) {
@@ -190,14 +194,14 @@ class ChunkTableTest {
   }
 
   @Test
-  void aReplicaThatWasLeftOutButStandsAtTheDecisionJoinsTheValidOnes() {
+  void anExcludedReplicaThatMatchesTheSealBecomesValid() {
     ChunkId tail = state.tail(file, null).description().chunk();
     state.seal(tail, position(5, 500), 2);
     confirm(1, tail, true);
     confirm(3, tail, false);
-    ChunkInfo info = state.look(rows -> new ChunkIndex(rows).info(new ChunkIndex(rows).row(tail)));
+    ChunkInfo info = state.read(rows -> new ChunkIndex(rows).info(new ChunkIndex(rows).row(tail)));
     assertEquals(List.of(store(1), store(2)), stores(info.description().replicas()));
-    assertEquals(1, state.look(Counts::of).garbageCopies());
+    assertEquals(1, state.read(Counts::of).garbageCopies());
   }
 
   @Test
@@ -217,7 +221,7 @@ class ChunkTableTest {
     ChunkId first = sealed(null, position(3, 100));
     state.apply(
         new Command.RegisterServer(store(1), new Generation(2), 0, "elsewhere:1", "", "", null));
-    ChunkInfo info = state.look(rows -> new ChunkIndex(rows).info(new ChunkIndex(rows).row(first)));
+    ChunkInfo info = state.read(rows -> new ChunkIndex(rows).info(new ChunkIndex(rows).row(first)));
     assertEquals("elsewhere:1", info.description().primary().address());
   }
 
@@ -234,11 +238,11 @@ class ChunkTableTest {
         state.apply(
             new Command.RegisterServer(
                 store(1), new Generation(5), 0, "other:1", "", "", new Id128(0, 2))));
-    // An older copy of its directory was put in its place, and started as often as it was.
+    // The directory was replaced by an older copy, which reached the same generation.
     refused(Code.STALE_GENERATION, state.register(1, 5, new Id128(0, 2)));
   }
 
-  /** Masters that come back with an older backup may take it again: it is not to be retired. */
+  /** Masters restored from an older backup may accept it again, so it must not retire its store. */
   @Test
   void aForgottenServerIsRefusedAndNotCalledACopy() {
     state.apply(new Command.AssignDuty(store(1), AdminState.FORGOTTEN, 0));
@@ -257,10 +261,13 @@ class ChunkTableTest {
         state.apply(new Command.RegisterServer(store(9), first, 1, "h:1", "", "", null)));
   }
 
-  /** It has what was appended after an earlier restore: nobody may be told to format it. */
+  /**
+   * The store holds data appended after an earlier restore, so the message must not advise
+   * formatting it.
+   */
   @Test
-  void aStoreThatKnowsMoreThanRestoredMastersIsKeptAndTheyAreRestoredOnceMore() {
-    state.restored();
+  void aStoreAheadOfRestoredMastersCallsForAnotherRestore() {
+    state.restore();
     Result result =
         state.apply(
             new Command.RegisterServer(
@@ -273,13 +280,13 @@ class ChunkTableTest {
   }
 
   @Test
-  void aDeletedFileIsClearedAwayInStepsOnceItsTailIsSealed() {
+  void aDeletedFileIsReclaimedInStepsOnceItsTailIsSealed() {
     ChunkId last = null;
     for (int i = 0; i < 5; i++) {
       last = sealed(last, position(3, 100));
     }
-    ChunkId misfired = state.tail(file, last).description().chunk();
-    state.seal(misfired, Position.ZERO);
+    ChunkId neverStarted = state.tail(file, last).description().chunk();
+    state.seal(neverStarted, Position.ZERO);
     ChunkId tail = state.tail(file, last).description().chunk();
     state.delete("/f");
     assertEquals(new Result.Cleared(0), state.apply(new Command.Reclaim(file, 2)), "it is trash");
@@ -287,38 +294,39 @@ class ChunkTableTest {
     refused(Code.STALE, state.apply(new Command.Reclaim(file, 2)));
     state.seal(tail, position(1, 0), 1, 2, 3);
     int steps = 0;
-    while (state.look(Counts::of).deletedTrees() > 0) {
+    while (state.read(Counts::of).deletedTrees() > 0) {
       assertTrue(((Result.Cleared) state.apply(new Command.Reclaim(file, 2))).rows() <= 3);
       steps++;
     }
     assertEquals(4, steps, "7 chunks and the file itself, two at a time");
-    Counts counts = state.look(Counts::of);
+    Counts counts = state.read(Counts::of);
     assertEquals(7 * 3, counts.garbageCopies());
     assertEquals(0, counts.unconfirmedSeals());
     refused(Code.NOT_FOUND, state.seal(tail, position(1, 0), 1));
   }
 
   private FileRow row() {
-    return state.look(rows -> new FileTree(rows).row(file));
+    return state.read(rows -> new FileTree(rows).row(file));
   }
 
   private ChunkId floor() {
-    return state.look(rows -> new ChunkIndex(rows).floor());
+    return state.read(rows -> new ChunkIndex(rows).floor());
   }
 
   private List<ChunkId> listed(long offset) {
-    return state.look(
+    return state.read(
         rows ->
             new ChunkIndex(rows)
                 .list(file, offset, 10).stream().map(info -> info.description().chunk()).toList());
   }
 
   private List<SealOrder> unconfirmed(int store) {
-    return state.look(rows -> new ChunkIndex(rows).unconfirmed(store(store), 10));
+    return state.read(rows -> new ChunkIndex(rows).unconfirmed(store(store), 10));
   }
 
-  private void confirm(int store, ChunkId chunk, boolean kept) {
-    state.apply(new Command.ConfirmSeals(List.of(new SealConfirmation(store(store), chunk, kept))));
+  private void confirm(int store, ChunkId chunk, boolean matches) {
+    state.apply(
+        new Command.ConfirmSeals(List.of(new SealConfirmation(store(store), chunk, matches))));
   }
 
   /** Opens a tail and seals it with all replicas valid. */

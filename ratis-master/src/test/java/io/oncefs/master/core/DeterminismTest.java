@@ -28,15 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DeterminismTest {
   @Test
-  void twoMastersFedTheSameEntriesHaveTheSameTablesAlsoIfOneIsStartedAnew(@TempDir Path directory)
-      throws IOException {
+  void theSameEntriesGiveTheSameTablesDespiteRestarts(@TempDir Path directory) throws IOException {
     Fixture first = new Fixture();
     SplittableRandom random = new SplittableRandom(42);
     for (int i = 0; i < 3_000; i++) {
-      first.pass(random.nextInt(10_000));
+      first.advance(random.nextInt(10_000));
       first.apply(command(first, random));
       if (i % 20 == 0) {
-        assertEquals(List.of(), first.look(Invariants::broken));
+        assertEquals(List.of(), first.read(Invariants::broken));
       }
     }
     TableStore second = MemoryTables.create();
@@ -47,14 +46,14 @@ class DeterminismTest {
       }
       byte[] entry = first.log().get(i);
       AppliedPosition at = new AppliedPosition(1, i + 1);
-      MasterState now = state;
-      second.apply(at, () -> now.apply(at, entry));
+      MasterState current = state;
+      second.apply(at, () -> current.apply(at, entry));
     }
     assertArrayEquals(
         bytes(first.tables(), directory.resolve("one")), bytes(second, directory.resolve("two")));
   }
 
-  /** Any command with any arguments: most are refused, and none may throw. */
+  /** Returns a random command with random arguments. Most are refused, and none may throw. */
   private static Command command(Fixture state, SplittableRandom random) {
     FilePath path = new FilePath("/" + "abcd".charAt(random.nextInt(4)));
     FilePath deeper = new FilePath(path + "/" + "abcd".charAt(random.nextInt(4)));

@@ -75,7 +75,7 @@ class FileChangesTest {
 
   @AfterEach
   void invariantsHold() {
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertEquals(List.of(), state.read(Invariants::broken));
   }
 
   private Result change(Function<RequestId, MasterRequest.Change> change) {
@@ -83,7 +83,7 @@ class FileChangesTest {
   }
 
   private FileRow row(String path) {
-    return state.look(rows -> new FileTree(rows).walk(new FilePath(path)).found());
+    return state.read(rows -> new FileTree(rows).walk(new FilePath(path)).found());
   }
 
   private ChunkId open(String path) {
@@ -102,7 +102,7 @@ class FileChangesTest {
   }
 
   private List<String> extents(String path) {
-    return state.look(rows -> new ChunkIndex(rows).list(row(path).id(), 0, 1_000)).stream()
+    return state.read(rows -> new ChunkIndex(rows).list(row(path).id(), 0, 1_000)).stream()
         .map(
             each ->
                 each.start()
@@ -116,7 +116,7 @@ class FileChangesTest {
   }
 
   private boolean exists(ChunkId chunk) {
-    return state.look(rows -> new ChunkIndex(rows).row(chunk) != null);
+    return state.read(rows -> new ChunkIndex(rows).row(chunk) != null);
   }
 
   private void collectGarbage() {
@@ -128,7 +128,7 @@ class FileChangesTest {
   }
 
   private List<FileId> detached() {
-    return state.look(
+    return state.read(
         rows -> Scans.keys(rows.rows(NamespaceTables.DETACHED).scan(null, null), 100));
   }
 
@@ -187,7 +187,7 @@ class FileChangesTest {
     change(id -> new SetReplication(id, "/clone", 5, 2));
     assertEquals(
         row("/clone"),
-        state.look(rows -> new ChunkIndex(rows).owner(new ChunkIndex(rows).existing(chunk))));
+        state.read(rows -> new ChunkIndex(rows).owner(new ChunkIndex(rows).existing(chunk))));
 
     state.delete("/f");
     collectGarbage();
@@ -278,7 +278,7 @@ class FileChangesTest {
     assertInstanceOf(Result.Entry.class, state.apply(setQuota));
 
     assertEquals(
-        new Usage(2_504, 200), state.look(rows -> new PropertyIndex(rows).usage(row("/d").id())));
+        new Usage(2_504, 200), state.read(rows -> new PropertyIndex(rows).usage(row("/d").id())));
     assertEquals(
         Code.QUOTA_EXCEEDED,
         code(change(id -> new MasterRequest.MakeDirectory(id, "/d/1/more", false))));
@@ -309,7 +309,7 @@ class FileChangesTest {
       Map<String, Long> expected = tree(top + "/d");
 
       change(id -> new CreateSnapshot(id, "/snapshot", top + "/d"));
-      while (state.look(rows -> new SnapshotProgress(rows).building()) != null) {
+      while (state.read(rows -> new SnapshotProgress(rows).building()) != null) {
         changeSomething(top, random);
         state.emptyTrash();
         detached().forEach(root -> state.apply(new Command.Reclaim(root, 5)));
@@ -322,7 +322,7 @@ class FileChangesTest {
       collectGarbage();
       assertEquals(
           List.of(),
-          state.look(rows -> Scans.keys(rows.rows(ChunkTables.CHUNKS).scan(null, null), 1)));
+          state.read(rows -> Scans.keys(rows.rows(ChunkTables.CHUNKS).scan(null, null), 1)));
     }
   }
 
@@ -345,7 +345,7 @@ class FileChangesTest {
   private Map<String, Long> tree(String directory) {
     Map<String, Long> all = new TreeMap<>();
     for (FileRow child :
-        state.look(rows -> new FileTree(rows).children(row(directory).id(), "", 1_000))) {
+        state.read(rows -> new FileTree(rows).children(row(directory).id(), "", 1_000))) {
       all.put("/" + child.name(), child.sealedLength());
       tree(directory + "/" + child.name())
           .forEach((path, length) -> all.put("/" + child.name() + path, length));
@@ -377,7 +377,7 @@ class FileChangesTest {
         new TableSpec<>("counters", KeyCodecs.text(), Keys.NUMBER).uncached();
     Supplier<Long> read =
         () ->
-            state.look(
+            state.read(
                 rows ->
                     Scans.values(rows.rows(countersOfFormat1).scan("valid-known", null), 1).get(0));
     file("/f", 1);

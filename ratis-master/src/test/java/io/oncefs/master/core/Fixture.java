@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A state over memory tables, with a hand that puts entries into it one after the other. */
+/** Applies commands one at a time to a {@link MasterState} over in-memory tables. */
 public final class Fixture {
   public static final FileOptions THREE = new FileOptions(3, 2, 1 << 20);
 
@@ -61,8 +61,8 @@ public final class Fixture {
     return log;
   }
 
-  /** Lets time pass. */
-  public void pass(long millis) {
+  /** Advances the clock. */
+  public void advance(long millis) {
     nowMillis += millis;
   }
 
@@ -87,13 +87,13 @@ public final class Fixture {
     return outcome(command).result();
   }
 
-  /** Goes on as the first master of a new quorum does, after the others were lost. */
-  public void restored() {
+  /** Applies the step of a metadata restore, as the first master of a new quorum does. */
+  public void restore() {
     log.add(new byte[0]);
     tables.apply(new AppliedPosition(1, log.size()), () -> state.skipIdsAfterRestore(1_000));
   }
 
-  public <T> T look(Function<RowSource, T> body) {
+  public <T> T read(Function<RowSource, T> body) {
     try (ReadView view = tables.view()) {
       return body.apply(view::rows);
     }
@@ -119,7 +119,7 @@ public final class Fixture {
     return apply(new Command.Change(new MasterRequest.Delete(freshRequest(), path, true)));
   }
 
-  /** Lets go of all that was deleted. */
+  /** Permanently deletes everything in the trash. */
   public Result emptyTrash() {
     return apply(new Command.EmptyTrash(0, Integer.MAX_VALUE));
   }
@@ -132,7 +132,7 @@ public final class Fixture {
     return register(store, generation, new Id128(store, generation));
   }
 
-  /** A start that says this of itself. */
+  /** Registers a store with this start id. */
   public Result register(int store, long generation, @Nullable Id128 startId) {
     return apply(
         new Command.RegisterServer(
@@ -149,7 +149,7 @@ public final class Fixture {
     return apply(new Command.OpenTail(file, predecessor, List.of(candidates)));
   }
 
-  /** Opens the tail behind this predecessor on stores 1 to 3, generation 1. */
+  /** Opens the tail after this predecessor on stores 1 to 3, in generation 1. */
   public ChunkInfo tail(FileId file, ChunkId predecessor) {
     return ((Result.Tail)
             openTail(file, predecessor, candidate(1, 1), candidate(2, 1), candidate(3, 1)))
@@ -161,7 +161,7 @@ public final class Fixture {
         new Command.Seal(chunk, at, Stream.of(valid).map(Fixture::store).toList(), null, null));
   }
 
-  public Result sealAndGoOn(ChunkId chunk, Position at, List<StoreId> valid) {
+  public Result sealAndOpenNext(ChunkId chunk, Position at, List<StoreId> valid) {
     return apply(
         new Command.Seal(
             chunk, at, valid, List.of(candidate(1, 1), candidate(2, 1), candidate(3, 1)), null));

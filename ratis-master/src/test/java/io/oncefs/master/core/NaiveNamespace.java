@@ -9,29 +9,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A namespace that anybody can see is right: a sorted map from whole paths to things. */
+/** Models the namespace as a sorted map from full paths to inodes. */
 final class NaiveNamespace {
-  /** A file or directory; its identity stands for its id. */
-  static final class Thing {
+  /** Represents a file or directory. Object identity stands for its id. */
+  static final class Inode {
     final boolean directory;
 
-    Thing(boolean directory) {
+    Inode(boolean directory) {
       this.directory = directory;
     }
   }
 
-  /** Either a thing (null for a delete) or why not. */
-  record Expected(Thing thing, Code code) {}
+  /** Holds the expected result: an inode (null for a delete), or an error code. */
+  record Expected(Inode inode, Code code) {}
 
-  private final Map<String, Thing> things = new TreeMap<>(Map.of("/", new Thing(true)));
+  private final Map<String, Inode> inodes = new TreeMap<>(Map.of("/", new Inode(true)));
 
-  private final Map<String, Deque<Map<String, Thing>>> deleted = new HashMap<>();
+  private final Map<String, Deque<Map<String, Inode>>> deleted = new HashMap<>();
 
-  Map<String, Thing> things() {
-    return things;
+  Map<String, Inode> inodes() {
+    return inodes;
   }
 
-  private static Expected no(Code code) {
+  private static Expected failure(Code code) {
     return new Expected(null, code);
   }
 
@@ -49,134 +49,138 @@ final class NaiveNamespace {
     return ancestors;
   }
 
-  private Code whyAbsent(String path) {
+  private Code missingCode(String path) {
     return ancestors(path).stream()
-            .anyMatch(at -> things.containsKey(at) && !things.get(at).directory)
+            .anyMatch(at -> inodes.containsKey(at) && !inodes.get(at).directory)
         ? Code.NOT_A_DIRECTORY
         : Code.NOT_FOUND;
   }
 
   private Expected make(String path, boolean directory, boolean parents) {
-    if (whyAbsent(path) == Code.NOT_A_DIRECTORY) {
-      return no(Code.NOT_A_DIRECTORY);
+    if (missingCode(path) == Code.NOT_A_DIRECTORY) {
+      return failure(Code.NOT_A_DIRECTORY);
     }
-    if (!parents && !things.containsKey(parent(path))) {
-      return no(Code.NOT_FOUND);
+    if (!parents && !inodes.containsKey(parent(path))) {
+      return failure(Code.NOT_FOUND);
     }
-    ancestors(path).forEach(at -> things.putIfAbsent(at, new Thing(true)));
-    Thing made = new Thing(directory);
-    things.put(path, made);
+    ancestors(path).forEach(at -> inodes.putIfAbsent(at, new Inode(true)));
+    Inode made = new Inode(directory);
+    inodes.put(path, made);
     return new Expected(made, null);
   }
 
   Expected create(String path, boolean parents, boolean exclusive) {
-    Thing there = things.get(path);
-    if (there == null) {
+    Inode existing = inodes.get(path);
+    if (existing == null) {
       return make(path, false, parents);
     }
     if (exclusive) {
-      return no(Code.ALREADY_EXISTS);
+      return failure(Code.ALREADY_EXISTS);
     }
-    return there.directory ? no(Code.IS_A_DIRECTORY) : new Expected(there, null);
+    return existing.directory ? failure(Code.IS_A_DIRECTORY) : new Expected(existing, null);
   }
 
   Expected makeDirectory(String path, boolean parents) {
-    Thing there = things.get(path);
-    if (there == null) {
+    Inode existing = inodes.get(path);
+    if (existing == null) {
       return make(path, true, parents);
     }
-    return there.directory && parents ? new Expected(there, null) : no(Code.ALREADY_EXISTS);
+    return existing.directory && parents
+        ? new Expected(existing, null)
+        : failure(Code.ALREADY_EXISTS);
   }
 
   Expected rename(String from, String to, boolean replace) {
     if (from.equals("/")) {
-      return no(Code.INVALID);
+      return failure(Code.INVALID);
     }
-    if (!things.containsKey(from)) {
-      return no(whyAbsent(from));
+    if (!inodes.containsKey(from)) {
+      return failure(missingCode(from));
     }
-    if (things.containsKey(to)) {
+    if (inodes.containsKey(to)) {
       if (!replace) {
-        return no(Code.ALREADY_EXISTS);
+        return failure(Code.ALREADY_EXISTS);
       }
       if (to.equals(from)) {
-        return new Expected(things.get(to), null);
+        return new Expected(inodes.get(to), null);
       }
-      if (things.get(to).directory || things.get(from).directory) {
-        return no(Code.IS_A_DIRECTORY);
+      if (inodes.get(to).directory || inodes.get(from).directory) {
+        return failure(Code.IS_A_DIRECTORY);
       }
       delete(to, false);
     }
-    if (things.get(from).directory && to.startsWith(from + "/")) {
-      return no(Code.INVALID);
+    if (inodes.get(from).directory && to.startsWith(from + "/")) {
+      return failure(Code.INVALID);
     }
-    if (!things.containsKey(parent(to)) || !things.get(parent(to)).directory) {
-      return no(whyAbsent(to));
+    if (!inodes.containsKey(parent(to)) || !inodes.get(parent(to)).directory) {
+      return failure(missingCode(to));
     }
-    Map<String, Thing> moved = new TreeMap<>();
-    things.forEach(
-        (path, thing) -> {
+    Map<String, Inode> moved = new TreeMap<>();
+    inodes.forEach(
+        (path, inode) -> {
           if (path.equals(from) || path.startsWith(from + "/")) {
-            moved.put(path, thing);
+            moved.put(path, inode);
           }
         });
     moved.forEach(
-        (path, thing) -> {
-          things.remove(path);
-          things.put(to + path.substring(from.length()), thing);
+        (path, inode) -> {
+          inodes.remove(path);
+          inodes.put(to + path.substring(from.length()), inode);
         });
-    return new Expected(things.get(to), null);
+    return new Expected(inodes.get(to), null);
   }
 
   Expected delete(String path, boolean recursive) {
     if (path.equals("/")) {
-      return no(Code.INVALID);
+      return failure(Code.INVALID);
     }
-    if (!things.containsKey(path)) {
-      return no(whyAbsent(path));
+    if (!inodes.containsKey(path)) {
+      return failure(missingCode(path));
     }
-    boolean hasChildren = things.keySet().stream().anyMatch(at -> at.startsWith(path + "/"));
+    boolean hasChildren = inodes.keySet().stream().anyMatch(at -> at.startsWith(path + "/"));
     if (hasChildren && !recursive) {
-      return no(Code.DIRECTORY_NOT_EMPTY);
+      return failure(Code.DIRECTORY_NOT_EMPTY);
     }
-    Map<String, Thing> gone = new TreeMap<>();
-    things.forEach(
-        (at, thing) -> {
+    Map<String, Inode> removed = new TreeMap<>();
+    inodes.forEach(
+        (at, inode) -> {
           if (at.equals(path) || at.startsWith(path + "/")) {
-            gone.put(at.substring(path.length()), thing);
+            removed.put(at.substring(path.length()), inode);
           }
         });
-    gone.keySet().forEach(at -> things.remove(path + at));
-    deleted.computeIfAbsent(path, at -> new ArrayDeque<>()).push(gone);
+    removed.keySet().forEach(at -> inodes.remove(path + at));
+    deleted.computeIfAbsent(path, at -> new ArrayDeque<>()).push(removed);
     return new Expected(null, null);
   }
 
   Expected undelete(String path, String to) {
-    if (things.containsKey(to)) {
-      return no(Code.ALREADY_EXISTS);
+    if (inodes.containsKey(to)) {
+      return failure(Code.ALREADY_EXISTS);
     }
-    if (!things.containsKey(parent(to)) || !things.get(parent(to)).directory) {
-      return no(whyAbsent(to));
+    if (!inodes.containsKey(parent(to)) || !inodes.get(parent(to)).directory) {
+      return failure(missingCode(to));
     }
-    Map<String, Thing> back = deleted.getOrDefault(path, new ArrayDeque<>()).poll();
-    if (back == null) {
-      return no(Code.NOT_FOUND);
+    Map<String, Inode> restored = deleted.getOrDefault(path, new ArrayDeque<>()).poll();
+    if (restored == null) {
+      return failure(Code.NOT_FOUND);
     }
-    back.forEach((below, thing) -> things.put(to + below, thing));
-    return new Expected(things.get(to), null);
+    restored.forEach((below, inode) -> inodes.put(to + below, inode));
+    return new Expected(inodes.get(to), null);
   }
 
-  /** Nothing can be taken back any more. */
+  /** Permanently deletes everything in the trash. */
   void emptyTrash() {
     deleted.clear();
   }
 
-  /** Nor what was deleted there. */
+  /** Permanently deletes what was deleted at this path. */
   void expunge(String path) {
     deleted.remove(path);
   }
 
   Expected touch(String path) {
-    return things.containsKey(path) ? new Expected(things.get(path), null) : no(whyAbsent(path));
+    return inodes.containsKey(path)
+        ? new Expected(inodes.get(path), null)
+        : failure(missingCode(path));
   }
 }

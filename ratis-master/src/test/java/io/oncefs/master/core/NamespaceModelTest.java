@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.NaiveNamespace.Expected;
-import io.oncefs.master.core.NaiveNamespace.Thing;
+import io.oncefs.master.core.NaiveNamespace.Inode;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
@@ -27,14 +27,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/**
- * Thousands of random commands do the same to the state as to a namespace that is obviously right.
- */
+/** Checks thousands of random commands against a simple model of the namespace. */
 class NamespaceModelTest {
   private static final int STEPS = 1_500;
 
   @TestFactory
-  java.util.stream.Stream<DynamicTest> behavesLikeAMapFromPathsToThings() {
+  java.util.stream.Stream<DynamicTest> behavesLikeAMapFromPathsToInodes() {
     return LongStream.range(0, 12)
         .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> new Run(seed).run()));
   }
@@ -42,9 +40,9 @@ class NamespaceModelTest {
   private static final class Run {
     private final SplittableRandom random;
     private final Fixture state = new Fixture();
-    private final ListingCache known = new ListingCache();
+    private final ListingCache listings = new ListingCache();
     private final NaiveNamespace oracle = new NaiveNamespace();
-    private final IdentityHashMap<Thing, FileId> ids = new IdentityHashMap<>();
+    private final IdentityHashMap<Inode, FileId> ids = new IdentityHashMap<>();
 
     Run(long seed) {
       random = new SplittableRandom(seed);
@@ -52,7 +50,7 @@ class NamespaceModelTest {
 
     void run() {
       for (int i = 0; i < STEPS; i++) {
-        state.pass(random.nextInt(3));
+        state.advance(random.nextInt(3));
         step();
         compareListings();
         if (i % 50 == 0) {
@@ -62,9 +60,9 @@ class NamespaceModelTest {
       reclaimAll();
       compareTrees();
       assertEquals(
-          oracle.things().size(),
+          oracle.inodes().size(),
           state
-              .look(rows -> Scans.keys(rows.rows(NamespaceTables.FILES).scan(null, null), 9_999))
+              .read(rows -> Scans.keys(rows.rows(NamespaceTables.FILES).scan(null, null), 9_999))
               .size(),
           "no row is left of what was deleted");
     }
@@ -80,31 +78,32 @@ class NamespaceModelTest {
 
     private void step() {
       String path = path();
-      boolean one = random.nextBoolean();
-      boolean other = random.nextBoolean();
+      boolean firstFlag = random.nextBoolean();
+      boolean secondFlag = random.nextBoolean();
       var request = state.freshRequest();
       FilePath at = new FilePath(path);
       switch (random.nextInt(7)) {
         case 0 ->
             check(
-                oracle.create(path, one, other),
+                oracle.create(path, firstFlag, secondFlag),
                 new Command.Change(
-                    new MasterRequest.CreateFile(request, at.text(), Fixture.THREE, one, other)));
+                    new MasterRequest.CreateFile(
+                        request, at.text(), Fixture.THREE, firstFlag, secondFlag)));
         case 1 ->
             check(
-                oracle.makeDirectory(path, one),
-                new Command.Change(new MasterRequest.MakeDirectory(request, at.text(), one)));
+                oracle.makeDirectory(path, firstFlag),
+                new Command.Change(new MasterRequest.MakeDirectory(request, at.text(), firstFlag)));
         case 2, 3 -> {
           String to = path();
           check(
-              oracle.rename(path, to, one),
-              new Command.Change(new MasterRequest.Rename(request, at.text(), to, one)));
+              oracle.rename(path, to, firstFlag),
+              new Command.Change(new MasterRequest.Rename(request, at.text(), to, firstFlag)));
         }
         case 4 -> {
           if (random.nextInt(3) == 0) {
             check(
-                oracle.delete(path, one),
-                new Command.Change(new MasterRequest.Delete(request, at.text(), one)));
+                oracle.delete(path, firstFlag),
+                new Command.Change(new MasterRequest.Delete(request, at.text(), firstFlag)));
           } else {
             reclaimOnce();
           }
@@ -127,15 +126,15 @@ class NamespaceModelTest {
       if (expected.code() != null) {
         Result.Refused refused = assertInstanceOf(Result.Refused.class, result, command::toString);
         assertEquals(expected.code(), refused.code(), command::toString);
-      } else if (expected.thing() == null) {
+      } else if (expected.inode() == null) {
         assertInstanceOf(Result.Deleted.class, result, command::toString);
       } else {
-        same(expected.thing(), Fixture.status(result).file());
+        assertSameId(expected.inode(), Fixture.status(result).file());
       }
     }
 
-    private void same(Thing thing, FileId id) {
-      FileId before = ids.putIfAbsent(thing, id);
+    private void assertSameId(Inode inode, FileId id) {
+      FileId before = ids.putIfAbsent(inode, id);
       assertTrue(before == null || before.equals(id), "renames keep the id");
     }
 
@@ -146,7 +145,7 @@ class NamespaceModelTest {
 
     private void expunge(String path) {
       List<Long> deletions =
-          state.look(
+          state.read(
               rows ->
                   Scans.keys(rows.rows(NamespaceTables.TRASH_BY_PATH).scan(null, null), 9_999)
                       .stream()
@@ -165,7 +164,7 @@ class NamespaceModelTest {
         emptyTrash();
       }
       var detached =
-          state.look(rows -> Scans.keys(rows.rows(NamespaceTables.DETACHED).scan(null, null), 10));
+          state.read(rows -> Scans.keys(rows.rows(NamespaceTables.DETACHED).scan(null, null), 10));
       if (!detached.isEmpty()) {
         state.apply(
             new Command.Reclaim(
@@ -179,13 +178,13 @@ class NamespaceModelTest {
         reclaimOnce();
         more =
             !state
-                .look(rows -> Scans.keys(rows.rows(NamespaceTables.DETACHED).scan(null, null), 1))
+                .read(rows -> Scans.keys(rows.rows(NamespaceTables.DETACHED).scan(null, null), 1))
                 .isEmpty();
       }
     }
 
     private void compareListings() {
-      state.look(
+      state.read(
           rows -> {
             FileTree tree = new FileTree(rows);
             compareListings(tree, tree.existing(FileRow.ROOT));
@@ -194,18 +193,19 @@ class NamespaceModelTest {
     }
 
     private void compareListings(FileTree tree, FileRow directory) {
-      assertEquals(tree.children(directory.id(), "a", 1), known.children(tree, directory, "a", 1));
+      assertEquals(
+          tree.children(directory.id(), "a", 1), listings.children(tree, directory, "a", 1));
       List<FileRow> children = tree.children(directory.id(), "", 9);
-      assertEquals(children, known.children(tree, directory, "", 9));
+      assertEquals(children, listings.children(tree, directory, "", 9));
       children.stream().filter(FileRow::directory).forEach(each -> compareListings(tree, each));
     }
 
     private void compareTrees() {
-      assertEquals(java.util.List.of(), state.look(Invariants::broken));
+      assertEquals(java.util.List.of(), state.read(Invariants::broken));
       Map<String, Boolean> expected = new TreeMap<>();
-      oracle.things().forEach((path, thing) -> expected.put(path, thing.directory));
+      oracle.inodes().forEach((path, inode) -> expected.put(path, inode.directory));
       Map<String, Boolean> actual = new TreeMap<>();
-      state.look(
+      state.read(
           rows -> {
             collect(rows, new FileTree(rows), "/", FileRow.ROOT, actual);
             return null;
@@ -217,7 +217,7 @@ class NamespaceModelTest {
         RowSource rows, FileTree tree, String path, FileId id, Map<String, Boolean> found) {
       FileRow row = tree.row(id);
       found.put(path, row.directory());
-      assertEquals(path, tree.pathOf(id), "walking up leads where walking down came from");
+      assertEquals(path, tree.pathOf(id), "pathOf agrees with the walk from the root");
       for (FileRow child : tree.children(id, "", 1_000)) {
         collect(
             rows, tree, (path.equals("/") ? "/" : path + "/") + child.name(), child.id(), found);

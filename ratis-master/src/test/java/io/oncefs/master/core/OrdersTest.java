@@ -48,11 +48,11 @@ class OrdersTest {
 
   @AfterEach
   void theTablesAgree() {
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertEquals(List.of(), state.read(Invariants::broken));
   }
 
   @Test
-  void aCopyIsValidOnlyOnceItsStoreSaysThatItStandsWhereTheChunkWasSealed() {
+  void aCopyBecomesValidWhenItsStoreReportsTheSealPosition() {
     assertEquals(new Result.Cleared(1), plan(4));
     assertEquals(List.of(store(1), store(2)), valid(), "not before it is complete");
     CopyOrder order = copies(4).get(0);
@@ -64,7 +64,7 @@ class OrdersTest {
   }
 
   @Test
-  void aCopyThatStandsElsewhereIsDropped() {
+  void aCopyAtAnotherPositionIsDropped() {
     plan(4);
     settle(4, copies(4).get(0).number(), Kind.COPIED, position(3, 99));
     assertEquals(List.of(store(1), store(2)), valid());
@@ -81,7 +81,7 @@ class OrdersTest {
   }
 
   @Test
-  void noCopyIsPlannedWhereOneHasStillToBeDropped() {
+  void plansNoCopyOnAStoreWithAPendingDrop() {
     plan(4);
     settle(4, copies(4).get(0).number(), Kind.NOT_COPIED, Position.ZERO);
     assertEquals(new Result.Cleared(0), plan(4));
@@ -90,7 +90,7 @@ class OrdersTest {
   }
 
   @Test
-  void aWordAboutAnEarlierOrderSettlesNothing() {
+  void ignoresAReportAboutAnEarlierOrder() {
     plan(4);
     long first = copies(4).get(0).number();
     settle(4, first, Kind.NOT_COPIED, Position.ZERO);
@@ -106,13 +106,13 @@ class OrdersTest {
     assertEquals(new Result.Cleared(0), dismiss(2, 2), "two are to be kept");
     assertEquals(new Result.Cleared(1), dismiss(2, 1));
     assertEquals(List.of(store(1)), valid());
-    assertEquals(new Result.Cleared(0), dismiss(1, 0), "whatever is asked");
+    assertEquals(new Result.Cleared(0), dismiss(1, 0), "even if the command allows it");
     assertEquals(List.of(store(1)), valid());
     assertEquals(List.of(chunk), dropped(2));
   }
 
   @Test
-  void aCopyOnItsWayMayBeDismissedAnyTime() {
+  void aCopyInProgressCanAlwaysBeDismissed() {
     plan(4);
     assertEquals(new Result.Cleared(1), dismiss(4, 9));
     assertEquals(List.of(chunk), dropped(4));
@@ -120,7 +120,7 @@ class OrdersTest {
   }
 
   @Test
-  void aFileThatIsDeletedTakesItsCopiesOnTheWayWithIt() {
+  void deletingAFileCancelsItsCopies() {
     plan(4);
     state.delete("/f");
     state.emptyTrash();
@@ -137,12 +137,12 @@ class OrdersTest {
     assertEquals(
         new Result.Cleared(0), state.apply(new Command.DropOrphans(store(1), all)), "its own");
     assertEquals(new Result.Cleared(1), state.apply(new Command.DropOrphans(store(4), all)));
-    assertEquals(List.of(chunk), dropped(4), "99 was never given: it may be given yet");
+    assertEquals(List.of(chunk), dropped(4), "chunk 99 may still be allocated");
   }
 
   @Test
-  void whatARestoredStateForgotAboutAChunkIsNoOrphan() {
-    state.restored();
+  void anUnlistedReplicaOfARestoredChunkIsNotAnOrphan() {
+    state.restore();
     assertEquals(
         new Result.Cleared(0),
         state.apply(new Command.DropOrphans(store(4), List.of(chunk))),
@@ -155,7 +155,7 @@ class OrdersTest {
   }
 
   @Test
-  void aRestoredStateDropsNothingOfAChunkThatIsThere() {
+  void aRestoreCancelsTheDropsOfExistingChunks() {
     FileId gone = state.create("/gone");
     ChunkId old = state.tail(gone, null).description().chunk();
     state.seal(old, AT, 1, 2, 3);
@@ -164,7 +164,7 @@ class OrdersTest {
     state.apply(new Command.Reclaim(gone, 10));
     dismiss(2, 1);
     assertEquals(List.of(chunk, old), dropped(2));
-    state.restored();
+    state.restore();
     assertEquals(
         List.of(old), dropped(2), "it may have become valid there again, and the only one");
     assertEquals(new Result.Cleared(1), plan(2), "it can be adopted");
@@ -173,26 +173,26 @@ class OrdersTest {
   }
 
   @Test
-  void whatIsThereInsteadOfACopyIsKeptAfterARestore() {
-    state.restored();
+  void aFailedCopyOfARestoredChunkKeepsADifferentReplica() {
+    state.restore();
     plan(4);
     settle(4, copies(4).get(0).number(), Kind.NOT_COPIED, Position.ZERO);
     assertEquals(List.of(), dropped(4), "it may hold what the others lack");
     assertEquals(List.of(), copies(4));
     assertEquals(new Result.Cleared(1), plan(4), "it can be tried again");
     assertEquals(new Result.Cleared(1), dismiss(4, 9), "its server is silent");
-    assertEquals(List.of(), dropped(4), "nobody has looked what is there");
+    assertEquals(List.of(), dropped(4), "the store's replica was not checked");
     plan(4);
     settle(4, copies(4).get(0).number(), Kind.NOT_COPIED, AT);
     assertEquals(List.of(chunk), dropped(4), "it is the same, and has gone bad");
   }
 
   @Test
-  void aCopyThatIsCompleteAfterAllIsNotGivenUpForItsSilence() {
+  void aLateCancellationKeepsACompletedCopy() {
     plan(4);
     long number = copies(4).get(0).number();
-    List<Command> givenUp =
-        state.look(
+    List<Command> cancellations =
+        state.read(
             rows ->
                 new RepairRound(2)
                     .step(
@@ -211,14 +211,14 @@ class OrdersTest {
                             (store, each) -> false,
                             (row, leaving) -> true),
                         looked -> looked == 10));
-    assertEquals(1, givenUp.size());
+    assertEquals(1, cancellations.size());
     settle(4, number, Kind.COPIED, AT);
-    givenUp.forEach(state::apply);
+    cancellations.forEach(state::apply);
     assertEquals(List.of(store(1), store(2), store(4)), valid());
   }
 
   @Test
-  void dropsAreFoundAPageAtATimeWhetherTheyMayGoOrNot() {
+  void pagesThroughDropsIncludingThoseHeldBack() {
     List<ChunkId> chunks = new ArrayList<>(List.of(chunk));
     for (int i = 0; i < 4; i++) {
       FileId file = state.create("/g" + i);
@@ -235,11 +235,16 @@ class OrdersTest {
     assertNull(second.next());
   }
 
-  private ChunkIndex.Drops page(ChunkId from, int lookedAt, ChunkId mayGo) {
-    return state.look(
+  private ChunkIndex.Drops page(ChunkId from, int scannedMax, ChunkId deletable) {
+    return state.read(
         rows ->
             new ChunkIndex(rows)
-                .drops(store(1), from, lookedAt, 10, row -> row != null && row.id().equals(mayGo)));
+                .drops(
+                    store(1),
+                    from,
+                    scannedMax,
+                    10,
+                    row -> row != null && row.id().equals(deletable)));
   }
 
   private Result plan(int store) {
@@ -256,11 +261,11 @@ class OrdersTest {
   }
 
   private List<CopyOrder> copies(int store) {
-    return state.look(rows -> new ChunkIndex(rows).copies(store(store), 10));
+    return state.read(rows -> new ChunkIndex(rows).copies(store(store), 10));
   }
 
   private List<DropOrder> drops(int store) {
-    return state.look(
+    return state.read(
         rows ->
             new ChunkIndex(rows).drops(store(store), new ChunkId(1), 10, 10, row -> true).orders());
   }
@@ -271,7 +276,7 @@ class OrdersTest {
 
   private List<StoreId> valid() {
     return stores(
-        state.look(
+        state.read(
             rows -> {
               ChunkIndex index = new ChunkIndex(rows);
               return index.info(index.existing(chunk)).description().replicas();

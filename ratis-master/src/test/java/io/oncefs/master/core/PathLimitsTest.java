@@ -29,7 +29,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Whatever is moved where, everything in the namespace has a path that can be typed. */
+/** Checks that no move creates a path beyond the limits. */
 class PathLimitsTest {
   private final Fixture state = new Fixture();
 
@@ -54,7 +54,7 @@ class PathLimitsTest {
   }
 
   private String pathOf(FileId id) {
-    return state.look(rows -> new FileTree(rows).pathOf(id));
+    return state.read(rows -> new FileTree(rows).pathOf(id));
   }
 
   @Test
@@ -66,9 +66,9 @@ class PathLimitsTest {
     assertEquals("/tree" + chain("d", 199) + "/leaf", pathOf(leaf), "nothing has moved");
 
     assertInstanceOf(Result.Entry.class, rename("/tree", chain("below", 55) + "/tree"));
-    String there = pathOf(leaf);
-    assertNull(FilePath.problemWith(there));
-    assertEquals(Limits.PATH_DEPTH_MAX, new FilePath(there).names().size());
+    String movedPath = pathOf(leaf);
+    assertNull(FilePath.problemWith(movedPath));
+    assertEquals(Limits.PATH_DEPTH_MAX, new FilePath(movedPath).names().size());
 
     state.makeDirectory("/one");
     refused(rename("/below", "/one/below"));
@@ -87,7 +87,7 @@ class PathLimitsTest {
   }
 
   @Test
-  void whatWasDeletedDoesNotCountForEver() {
+  void deletedEntriesDoNotBlockAMove() {
     state.create("/tree" + chain("d", 199) + "/leaf");
     state.makeDirectory(chain("below", 100));
     refused(rename("/tree", chain("below", 100) + "/tree"));
@@ -95,11 +95,11 @@ class PathLimitsTest {
     state.delete("/tree/d/d");
 
     assertInstanceOf(Result.Entry.class, rename("/tree", chain("below", 100) + "/tree"));
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertEquals(List.of(), state.read(Invariants::broken));
   }
 
   @Test
-  void whatIsTooMuchToCountIsRefusedOnWhatItMayBe() {
+  void aTreeTooLargeToMeasureIsRefusedOnItsBound() {
     state.makeDirectory("/tree" + chain("d", 199));
     state.delete("/tree/d/d");
     for (int i = 0; i < 10_001; i++) {
@@ -112,7 +112,7 @@ class PathLimitsTest {
   }
 
   @Test
-  void whatCannotBeTakenBackToThereStaysInTheTrash() {
+  void anUndeleteBeyondTheLimitsLeavesTheTreeInTheTrash() {
     FileId leaf = state.create("/tree" + chain("d", 199) + "/leaf");
     state.makeDirectory(chain("below", 100));
     state.delete("/tree");
@@ -121,16 +121,16 @@ class PathLimitsTest {
 
     assertInstanceOf(Result.Entry.class, undelete("/tree", "/back"));
     assertEquals("/back" + chain("d", 199) + "/leaf", pathOf(leaf));
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertEquals(List.of(), state.read(Invariants::broken));
   }
 
   @TestFactory
-  Stream<DynamicTest> noMoveLeadsToAPathThatCannotBeTyped() {
+  Stream<DynamicTest> noMoveCreatesAnInvalidPath() {
     return LongStream.range(0, 3)
-        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> wander(seed)));
+        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> runRandomMoves(seed)));
   }
 
-  private void wander(long seed) {
+  private void runRandomMoves(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<String> paths = new ArrayList<>(List.of("/"));
     int refusals = 0;
@@ -154,7 +154,9 @@ class PathLimitsTest {
               default -> rename(from, deep);
             };
         refusals +=
-            result instanceof Result.Refused no && no.message().contains("256 components") ? 1 : 0;
+            result instanceof Result.Refused refusal && refusal.message().contains("256 components")
+                ? 1
+                : 0;
       }
       if (i % 3 == 0) {
         paths = everyPath();
@@ -162,10 +164,10 @@ class PathLimitsTest {
     }
     assertTrue(refusals > 0, "the limit was met");
     assertEquals(pathOfEach(), Set.copyOf(everyPath()));
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertEquals(List.of(), state.read(Invariants::broken));
   }
 
-  /** A deep one or one near the root, so that moves often go beyond the limit. */
+  /** Picks a deep path or one near the root, so that moves often exceed the limit. */
   private static String pick(List<String> paths, SplittableRandom random, boolean deep) {
     String best = paths.get(random.nextInt(paths.size()));
     for (int i = 0; i < 4; i++) {
@@ -175,9 +177,9 @@ class PathLimitsTest {
     return best;
   }
 
-  /** What is found by going down from the root; each step looks at a row once. */
+  /** Returns all paths, by walking down from the root. */
   private List<String> everyPath() {
-    return state.look(
+    return state.read(
         rows -> {
           FileTree tree = new FileTree(rows);
           List<String> paths = new ArrayList<>(List.of("/"));
@@ -187,7 +189,7 @@ class PathLimitsTest {
             String prefix = prefixes.remove();
             List<FileRow> children = tree.children(open.remove(), "", Integer.MAX_VALUE);
             if (children.isEmpty() && !prefix.isEmpty()) {
-              // Its path is longer and deeper than those of all above it.
+              // A leaf's path is longer and deeper than those of its ancestors.
               assertNull(FilePath.problemWith(prefix), prefix);
             }
             for (FileRow each : children) {
@@ -201,9 +203,9 @@ class PathLimitsTest {
         });
   }
 
-  /** What is found by going up from each row there is. */
+  /** Returns all paths, by walking up from every row. */
   private Set<String> pathOfEach() {
-    return state.look(
+    return state.read(
         rows -> {
           FileTree tree = new FileTree(rows);
           Set<String> paths = new HashSet<>(Set.of("/"));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Chunks that primaries prepare behind their own. */
+/** Tests the successor chunks that primaries of release 09ea0a7b prepare in advance. */
 class PlannedChunkTest {
   private static final List<StoreId> ALL = List.of(store(1), store(2), store(3));
   private static final List<Candidate> PREPARED =
@@ -50,7 +50,7 @@ class PlannedChunkTest {
 
   @AfterEach
   void nothingIsBroken() {
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertEquals(List.of(), state.read(Invariants::broken));
   }
 
   private ChunkId plan() {
@@ -64,11 +64,11 @@ class PlannedChunkTest {
   }
 
   private boolean isPlanned(ChunkId chunk) {
-    return state.look(rows -> new ChunkIndex(rows).isPlanned(chunk));
+    return state.read(rows -> new ChunkIndex(rows).isPlanned(chunk));
   }
 
   @Test
-  void whatWasPreparedBecomesTheTailWithTheSeal() {
+  void thePlannedChunkBecomesTheTailWithTheSeal() {
     ChunkId planned = plan();
     assertTrue(isPlanned(planned));
     Result.Decided decided = seal(END, new PlannedChunk(planned, PREPARED));
@@ -82,37 +82,37 @@ class PlannedChunkTest {
   }
 
   @Test
-  void whoeverAsksAgainIsGivenTheSameId() {
+  void aRepeatedPlanReturnsTheSameId() {
     assertEquals(plan(), plan());
   }
 
   @Test
-  void nothingIsPlannedBehindAChunkThatIsSealed() {
+  void refusesToPlanAfterASealedChunk() {
     seal(END, null);
     Result refused = state.apply(new Command.PlanChunk(tail));
     assertEquals(Code.STALE, assertInstanceOf(Result.Refused.class, refused).code());
   }
 
   @Test
-  void aSealBySomebodyElseOpensAnotherTailAndForgetsThePlan() {
+  void aSealWithoutThePlanOpensAnotherTail() {
     ChunkId planned = plan();
     ChunkId next = seal(END, null).nextTail().chunk().description().chunk();
     assertNotEquals(planned, next);
     assertFalse(isPlanned(planned));
-    assertNull(state.look(rows -> new ChunkIndex(rows).row(planned)));
+    assertNull(state.read(rows -> new ChunkIndex(rows).row(planned)));
   }
 
   @Test
   void aLaterSealDoesNotBringThePlanBack() {
     ChunkId planned = plan();
     ChunkId next = seal(END, null).nextTail().chunk().description().chunk();
-    Result.Decided again = seal(END, new PlannedChunk(planned, PREPARED));
-    assertFalse(again.first());
-    assertEquals(next, again.nextTail().chunk().description().chunk());
+    Result.Decided repeated = seal(END, new PlannedChunk(planned, PREPARED));
+    assertFalse(repeated.first());
+    assertEquals(next, repeated.nextTail().chunk().description().chunk());
   }
 
   @Test
-  void anIdThatWasNotTakenForThisChunkIsNotOpened() {
+  void doesNotOpenAnIdThatWasNotReserved() {
     plan();
     ChunkId other = new ChunkId(tail.value() + 40);
     ChunkId next =
@@ -121,7 +121,7 @@ class PlannedChunkTest {
   }
 
   @Test
-  void withAServerThatHasStartedAgainItIsNotOpened() {
+  void doesNotOpenThePlannedChunkOnARestartedServer() {
     ChunkId planned = plan();
     state.register(3, 2);
     ChunkInfo next = seal(END, new PlannedChunk(planned, PREPARED)).nextTail().chunk();
@@ -130,7 +130,7 @@ class PlannedChunkTest {
   }
 
   @Test
-  void behindAChunkThatHoldsNothingItIsNotOpened() {
+  void doesNotOpenThePlannedChunkAfterARemovedOne() {
     ChunkId planned = plan();
     ChunkInfo next = seal(Position.ZERO, new PlannedChunk(planned, PREPARED)).nextTail().chunk();
     assertNotEquals(planned, next.description().chunk());
@@ -138,7 +138,7 @@ class PlannedChunkTest {
   }
 
   @Test
-  void whatIsPreparedIsNobodysOnlyWhenItCanNotBeOpenedAnyMore() {
+  void aPlannedChunkIsAnOrphanOnlyOnceItCannotBeOpened() {
     ChunkId planned = plan();
     Command drop = new Command.DropOrphans(store(2), List.of(planned));
     assertEquals(new Result.Cleared(0), state.apply(drop));
@@ -147,9 +147,9 @@ class PlannedChunkTest {
   }
 
   @Test
-  void whatWasPlannedWhenMastersWereLostIsNeverNobodys() {
+  void aChunkPlannedBeforeARestoreIsNeverAnOrphan() {
     ChunkId planned = plan();
-    state.restored();
+    state.restore();
     seal(END, null);
     Command drop = new Command.DropOrphans(store(2), List.of(planned));
     assertEquals(
@@ -157,9 +157,9 @@ class PlannedChunkTest {
   }
 
   @Test
-  void whatIsPlannedCanBeLookedUpByWhatItFollows() {
-    assertNull(state.look(rows -> new ChunkIndex(rows).plannedSuccessor(tail)));
+  void findsAPlannedChunkByItsPredecessor() {
+    assertNull(state.read(rows -> new ChunkIndex(rows).plannedSuccessor(tail)));
     ChunkId planned = plan();
-    assertEquals(planned, state.look(rows -> new ChunkIndex(rows).plannedSuccessor(tail)));
+    assertEquals(planned, state.read(rows -> new ChunkIndex(rows).plannedSuccessor(tail)));
   }
 }

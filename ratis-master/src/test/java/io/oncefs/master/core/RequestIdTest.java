@@ -21,13 +21,13 @@ class RequestIdTest {
           new MasterRequest.CreateFile(state.freshRequest(), "/a", Fixture.THREE, false, true));
 
   @Test
-  void aRepeatedRequestHearsTheFirstResultAndChangesNothing() {
+  void aRepeatedRequestGetsTheFirstResultAndChangesNothing() {
     Outcome first = state.outcome(create);
     state.delete("/a");
-    Outcome again = state.outcome(create);
+    Outcome retry = state.outcome(create);
     assertFalse(first.repeated());
-    assertTrue(again.repeated());
-    assertEquals(first.result(), again.result());
+    assertTrue(retry.repeated());
+    assertEquals(first.result(), retry.result());
     assertInstanceOf(Result.Refused.class, touch("/a"), "it was not created a second time");
   }
 
@@ -42,21 +42,21 @@ class RequestIdTest {
   @Test
   void aResultIsKeptForTheWholeRetention() {
     state.apply(create);
-    state.pass(Limits.REQUEST_RETENTION_MILLIS);
+    state.advance(Limits.REQUEST_RETENTION_MILLIS);
     touch("/a");
     assertTrue(state.outcome(create).repeated());
   }
 
   @Test
-  void afterTheRetentionOldResultsGoManyAtOnce() {
+  void purgesExpiredResultsInBatches() {
     state.apply(create);
     for (int i = 0; i < 20; i++) {
       touch("/a");
     }
-    state.pass(Limits.REQUEST_RETENTION_MILLIS + 1_000);
+    state.advance(Limits.REQUEST_RETENTION_MILLIS + 1_000);
     touch("/a");
-    assertEquals(22, remembered(), "not yet: they go together");
-    state.pass(1);
+    assertEquals(22, remembered(), "no purge is due yet");
+    state.advance(1);
     touch("/a");
     assertEquals(23 - 16, remembered());
     touch("/a");
@@ -65,12 +65,12 @@ class RequestIdTest {
   }
 
   @Test
-  void aClockThatWentBackDoesNotBringOldResultsBackInFront() {
+  void aClockThatGoesBackExpiresNothingEarly() {
     state.apply(create);
-    state.pass(-900);
+    state.advance(-900);
     touch("/a");
-    state.pass(Limits.REQUEST_RETENTION_MILLIS + 900);
-    assertTrue(state.outcome(create).repeated(), "led time never goes back");
+    state.advance(Limits.REQUEST_RETENTION_MILLIS + 900);
+    assertTrue(state.outcome(create).repeated(), "cluster time never goes back");
   }
 
   private Result touch(String path) {
@@ -78,6 +78,6 @@ class RequestIdTest {
   }
 
   private long remembered() {
-    return state.look(rows -> Counters.read(rows, Counter.REQUESTS));
+    return state.read(rows -> Counters.read(rows, Counter.REQUESTS));
   }
 }

@@ -57,7 +57,7 @@ class TransactionsTest {
 
   @AfterEach
   void invariantsHold() {
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertEquals(List.of(), state.read(Invariants::broken));
   }
 
   private Result change(Function<RequestId, MasterRequest.Change> change) {
@@ -90,7 +90,7 @@ class TransactionsTest {
   }
 
   private FileRow row(FileId file) {
-    return state.look(rows -> new FileTree(rows).existing(file));
+    return state.read(rows -> new FileTree(rows).existing(file));
   }
 
   /** Stages 100 bytes in a sealed chunk. */
@@ -112,7 +112,7 @@ class TransactionsTest {
   }
 
   private TransactionSummary summary() {
-    return state.look(
+    return state.read(
         rows -> new TransactionIndex(rows).summary(state.nowMillis(), state.nowMillis()));
   }
 
@@ -146,14 +146,14 @@ class TransactionsTest {
     long late = prepared("", 0, HOUR);
     FileId abandoned = stage(begin("", 0));
     ChunkId chunk = row(abandoned).lastChunk();
-    state.pass(HOUR - 1);
+    state.advance(HOUR - 1);
     assertEquals(new Result.Cleared(0), state.apply(new Command.ExpireTransactions(500)));
     assertEquals(200, summary().stagedBytes());
-    state.pass(1);
+    state.advance(1);
     assertEquals(State.EXPIRED, status(commit(late)).state());
     state.apply(new Command.ExpireTransactions(500));
     state.apply(new Command.Reclaim(abandoned, 10));
-    assertNull(state.look(rows -> new ChunkIndex(rows).row(chunk)));
+    assertNull(state.read(rows -> new ChunkIndex(rows).row(chunk)));
     assertEquals(0, row(target).sealedLength());
     assertEquals(0, summary().stagedBytes());
     assertEquals(2, summary().outcomes().get(State.EXPIRED));
@@ -163,10 +163,10 @@ class TransactionsTest {
   void aDecisionIsKeptForFourteenDaysAndANameForever() {
     long txn = prepared("job", 5, DAY);
     commit(txn);
-    state.pass(14 * DAY - 1);
+    state.advance(14 * DAY - 1);
     state.apply(new Command.ExpireTransactions(500));
     assertEquals(State.COMMITTED, status(commit(txn)).state());
-    state.pass(1);
+    state.advance(1);
     state.apply(new Command.ExpireTransactions(500));
     assertEquals(Code.NOT_FOUND, code(commit(txn)));
     assertEquals(txn, begin("job", 5));
@@ -178,12 +178,12 @@ class TransactionsTest {
   void aPreparedTransactionIsStuckAfterAnHourOrHalfItsTimeout() {
     prepared("", 0, DAY);
     long urgent = prepared("", 0, 10_000);
-    state.pass(4_999);
+    state.advance(4_999);
     assertEquals(0, summary().stuck());
-    state.pass(1);
+    state.advance(1);
     assertEquals(List.of(1L, urgent), List.of(summary().stuck(), summary().firstStuck()));
     commit(urgent);
-    state.pass(HOUR - 5_000);
+    state.advance(HOUR - 5_000);
     assertEquals(List.of(1L, HOUR), List.of(summary().stuck(), summary().oldestAgeMillis()));
   }
 
@@ -201,11 +201,11 @@ class TransactionsTest {
   @Test
   void theAgeOfAPartStartsAtTheCommit() {
     long txn = prepared("", 0, DAY);
-    state.pass(HOUR);
+    state.advance(HOUR);
     commit(txn);
     assertEquals(
         Long.valueOf(state.nowMillis()),
-        state.look(
+        state.read(
             rows ->
                 new ChunkIndex(rows).firstExtents(target, 1).get(0).chunk().clusterTimeMillis()));
   }
@@ -225,7 +225,7 @@ class TransactionsTest {
     change(id -> new CreateSnapshot(id, "/s", "/d"));
     commit(txn);
     state.apply(new Command.ContinueSnapshot(500));
-    FileRow copy = state.look(rows -> new FileTree(rows).walk(new FilePath("/s/f")).found());
+    FileRow copy = state.read(rows -> new FileTree(rows).walk(new FilePath("/s/f")).found());
     assertEquals(0, copy.sealedLength());
   }
 
@@ -265,7 +265,7 @@ class TransactionsTest {
     do {
       long after = next;
       MasterReply.Transactions page =
-          state.look(rows -> new TransactionIndex(rows).undecided(after));
+          state.read(rows -> new TransactionIndex(rows).undecided(after));
       listed += page.transactions().size();
       next = page.next();
     } while (next != 0);

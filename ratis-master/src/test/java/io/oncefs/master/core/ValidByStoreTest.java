@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What is known by store is what a walk over all chunks finds. */
+/** Checks the index of valid replicas by store against a scan of all chunks. */
 class ValidByStoreTest {
   private static final int STORES = 5;
   private static final ChunkId FIRST = new ChunkId(1);
@@ -41,7 +41,7 @@ class ValidByStoreTest {
   private final SplittableRandom random = new SplittableRandom(7);
 
   @Test
-  void afterAnyCommandsItIsWhatAWalkFinds() {
+  void theIndexMatchesAScanAfterAnyCommands() {
     for (int each = 1; each <= STORES; each++) {
       state.register(each, 1);
     }
@@ -49,47 +49,47 @@ class ValidByStoreTest {
     int fewer = 0;
     for (int i = 0; i < 2_000; i++) {
       if (i == 1_000) {
-        state.restored();
+        state.restore();
       }
-      int before = known(1).size();
-      List<String> settled = settled();
+      int before = indexed(1).size();
+      List<String> needingRepair = needingRepair();
       long changes = changes();
       step();
       assertTrue(
-          settled.containsAll(settled()) || changes() > changes,
-          "step " + i + " is not to be noticed");
+          needingRepair.containsAll(needingRepair()) || changes() > changes,
+          "step " + i + " changed a chunk without counting the change");
       List<ChunkRow> all = rows(state);
       for (int each = 1; each <= STORES; each++) {
-        assertEquals(walked(all, each), known(each), "step " + i + ", store " + each);
+        assertEquals(scanned(all, each), indexed(each), "step " + i + ", store " + each);
       }
-      most = Math.max(most, known(1).size());
-      fewer += known(1).size() < before ? 1 : 0;
+      most = Math.max(most, indexed(1).size());
+      fewer += indexed(1).size() < before ? 1 : 0;
     }
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertEquals(List.of(), state.read(Invariants::broken));
     assertTrue(most > 20 && fewer > 20, most + " at most, " + fewer + " times fewer");
   }
 
   @Test
-  void aStateOfAnOlderVersionComesToItWithTheNextEntry() {
+  void theNextEntryBuildsTheIndexForOlderTables() {
     for (int each = 1; each <= STORES; each++) {
       state.register(each, 1);
     }
     for (int i = 0; i < 300; i++) {
       step();
     }
-    List<ChunkId> known = known(1);
-    assertFalse(known.isEmpty());
-    forget();
-    assertFalse(isKnown());
-    assertEquals(List.of(), known(1));
+    List<ChunkId> indexed = indexed(1);
+    assertFalse(indexed.isEmpty());
+    dropIndex();
+    assertFalse(hasIndex());
+    assertEquals(List.of(), indexed(1));
     state.makeDirectory("/later");
-    assertTrue(isKnown());
-    assertEquals(known, known(1));
-    assertEquals(List.of(), state.look(Invariants::broken));
+    assertTrue(hasIndex());
+    assertEquals(indexed, indexed(1));
+    assertEquals(List.of(), state.read(Invariants::broken));
   }
 
-  /** As if the version that derives it had never run. */
-  private void forget() {
+  /** Removes the index, as in the tables of an older version. */
+  private void dropIndex() {
     state.log().add(new byte[0]);
     state
         .tables()
@@ -102,8 +102,8 @@ class ValidByStoreTest {
             });
   }
 
-  /** What a leader would find of sealed chunks, but for whole ones that are new or gone. */
-  private List<String> settled() {
+  /** Describes the sealed chunks that need the leader's attention. */
+  private List<String> needingRepair() {
     return rows(state).stream()
         .filter(row -> !row.isOpen() && !row.isRemoved())
         .filter(row -> isShort(row) || row.replicas().size() != row.decision().valid().size())
@@ -116,29 +116,29 @@ class ValidByStoreTest {
   }
 
   private long changes() {
-    return state.look(rows -> Counters.read(rows, Counter.SEALED_CHANGES));
+    return state.read(rows -> Counters.read(rows, Counter.SEALED_CHANGES));
   }
 
-  private List<ChunkId> known(int store) {
-    return state.look(
+  private List<ChunkId> indexed(int store) {
+    return state.read(
         rows -> new ChunkIndex(rows).validOn(store(store), FIRST, END, Integer.MAX_VALUE));
   }
 
-  private boolean isKnown() {
-    return state.look(rows -> new ChunkIndex(rows).hasValidReplicaIndex());
+  private boolean hasIndex() {
+    return state.read(rows -> new ChunkIndex(rows).hasValidReplicaIndex());
   }
 
-  private static List<ChunkId> walked(List<ChunkRow> all, int store) {
+  private static List<ChunkId> scanned(List<ChunkRow> all, int store) {
     return all.stream().filter(row -> row.isValid(store(store))).map(ChunkRow::id).toList();
   }
 
   private static List<ChunkRow> rows(Fixture state) {
-    return state.look(
+    return state.read(
         (RowSource rows) ->
             Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE));
   }
 
-  /** Something that mostly does something. */
+  /** Applies a random command that usually has an effect. */
   private void step() {
     List<ChunkRow> chunks = rows(state);
     ChunkRow row = chunks.isEmpty() ? null : chunks.get(random.nextInt(chunks.size()));
@@ -166,7 +166,7 @@ class ValidByStoreTest {
                 .map(each -> each.store())
                 .limit(1 + random.nextInt(3))
                 .toList();
-        state.sealAndGoOn(open.id(), at, valid);
+        state.sealAndOpenNext(open.id(), at, valid);
       }
       case 3 ->
           state.apply(
@@ -187,7 +187,7 @@ class ValidByStoreTest {
   }
 
   private void settle(StoreId store) {
-    for (CopyOrder each : state.look(rows -> new ChunkIndex(rows).copies(store, 1))) {
+    for (CopyOrder each : state.read(rows -> new ChunkIndex(rows).copies(store, 1))) {
       Position at = each.chunk().sealedAt();
       state.apply(
           new Command.SettleOrders(

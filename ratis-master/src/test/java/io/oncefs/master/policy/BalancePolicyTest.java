@@ -32,7 +32,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Moves spread chunks over racks, make clusters even, end, and never cost a rack. */
+/**
+ * Tests that moves spread chunks over racks, even out the servers, terminate, and never lose a
+ * rack.
+ */
 class BalancePolicyTest {
   private static final double THRESHOLD = 0.1;
   private static final long CAPACITY = 10_000L << 20;
@@ -53,16 +56,16 @@ class BalancePolicyTest {
         new ChunkRow.Decision(new Position(4, BYTES, new Digest(7)), stores));
   }
 
-  /** Servers on racks, and what is where. */
-  private static final class World implements RepairPolicy.Servers {
+  /** Models servers on racks, and the replicas of each chunk. */
+  private static final class FakeCluster implements RepairPolicy.Servers {
     private final int servers;
     private final int racks;
     private final Map<Integer, List<StoreId>> chunks = new HashMap<>();
-    private final Set<StoreId> unable = new HashSet<>();
+    private final Set<StoreId> inBackoff = new HashSet<>();
 
     private int disksPerChunkserver = 1;
 
-    World(int servers, int racks) {
+    FakeCluster(int servers, int racks) {
       this.servers = servers;
       this.racks = racks;
     }
@@ -113,14 +116,14 @@ class BalancePolicyTest {
 
     @Override
     public boolean mayTake(StoreId store, ChunkId chunk) {
-      return !unable.contains(store);
+      return !inBackoff.contains(store);
     }
 
     long racksOf(List<StoreId> stores) {
       return stores.stream().map(this::rack).distinct().count();
     }
 
-    /** Moves one replica as the repair does it; false if none is to be moved. */
+    /** Moves one replica as the repair would. Returns false if there is nothing to move. */
     boolean step() {
       BalancePolicy policy = policy();
       for (Map.Entry<Integer, List<StoreId>> each : chunks.entrySet()) {
@@ -144,15 +147,15 @@ class BalancePolicyTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> anyClusterComesToRest() {
+  Stream<DynamicTest> balancingAlwaysTerminates() {
     return LongStream.range(0, 40)
-        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> comesToRest(seed)));
+        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> assertTerminates(seed)));
   }
 
-  private static void comesToRest(long seed) {
+  private static void assertTerminates(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     int servers = 4 + random.nextInt(5);
-    World world = new World(servers, 1 + random.nextInt(servers));
+    FakeCluster cluster = new FakeCluster(servers, 1 + random.nextInt(servers));
     int filled = 3 + random.nextInt(servers - 3);
     for (int i = 0; i < 40; i++) {
       List<StoreId> stores = new ArrayList<>();
@@ -162,103 +165,107 @@ class BalancePolicyTest {
           stores.add(any);
         }
       }
-      world.chunks.put(i, stores);
+      cluster.chunks.put(i, stores);
     }
     int steps = 0;
-    while (world.step()) {
+    while (cluster.step()) {
       steps++;
-      assertTrue(steps < 200, "it goes on and on");
+      assertTrue(steps < 200, "balancing does not terminate");
     }
-    if (world.racks == 1) {
-      double mean = world.mean();
-      world
+    if (cluster.racks == 1) {
+      double mean = cluster.mean();
+      cluster
           .targets()
           .values()
           .forEach(
               each -> assertEquals(mean, each.fullness(0), 2 * THRESHOLD, "all are about as full"));
     }
-    world.chunks.values().forEach(each -> assertIsSpread(world, each));
+    cluster.chunks.values().forEach(each -> assertIsSpread(cluster, each));
   }
 
-  /** On all racks it has nothing on the servers are much fuller than the mean. */
-  private static void assertIsSpread(World world, List<StoreId> stores) {
-    Set<String> taken = stores.stream().map(world::rack).collect(Collectors.toSet());
+  /**
+   * Checks that every rack without a replica has only servers that are much fuller than the mean.
+   */
+  private static void assertIsSpread(FakeCluster cluster, List<StoreId> stores) {
+    Set<String> taken = stores.stream().map(cluster::rack).collect(Collectors.toSet());
     if (taken.size() < stores.size()) {
-      double most = world.mean() + THRESHOLD;
-      world.targets().values().stream()
+      double most = cluster.mean() + THRESHOLD;
+      cluster.targets().values().stream()
           .filter(each -> !taken.contains(each.rack()))
-          .forEach(each -> assertTrue(each.fullness(0) > most, "it has a place on " + each));
+          .forEach(each -> assertTrue(each.fullness(0) > most, "a replica could move to " + each));
     }
   }
 
   @Test
   void withinTheThresholdNothingMoves() {
-    World world = new World(4, 1);
+    FakeCluster cluster = new FakeCluster(4, 1);
     for (int i = 0; i < 8; i++) {
-      world.chunks.put(i, List.of(store(0), store(1), store(2)));
+      cluster.chunks.put(i, List.of(store(0), store(1), store(2)));
     }
-    assertFalse(world.policy().isUneven());
-    assertFalse(world.step());
+    assertFalse(cluster.policy().isUneven());
+    assertFalse(cluster.step());
   }
 
   @Test
-  void onlyAWholeChunkMoves() {
-    World world = new World(4, 1);
+  void movesOnlyAHealthyChunk() {
+    FakeCluster cluster = new FakeCluster(4, 1);
     for (int i = 0; i < 40; i++) {
-      world.chunks.put(i, List.of(store(0), store(1), store(2)));
+      cluster.chunks.put(i, List.of(store(0), store(1), store(2)));
     }
     List<StoreId> three = List.of(store(0), store(1), store(2));
-    assertNotNull(world.policy().move(chunk(1, three), 3, world));
-    assertNull(world.policy().move(chunk(1, three), 4, world), "it is in need of one more");
-    assertNull(world.policy().move(chunk(1, three), 2, world), "it has one too many");
-    world.unable.add(store(3));
-    assertNull(world.policy().move(chunk(1, three), 3, world), "the empty one could not take it");
+    assertNotNull(cluster.policy().move(chunk(1, three), 3, cluster));
+    assertNull(cluster.policy().move(chunk(1, three), 4, cluster), "it is in need of one more");
+    assertNull(cluster.policy().move(chunk(1, three), 2, cluster), "it has one too many");
+    cluster.inBackoff.add(store(3));
+    assertNull(
+        cluster.policy().move(chunk(1, three), 3, cluster), "the empty one could not take it");
   }
 
   @Test
-  void aChunkComesToTheRackItLacksThoughAllServersAreAboutAsFull() {
-    World world = new World(4, 3);
-    world.chunks.put(0, List.of(store(0), store(1), store(3)));
-    assertFalse(world.policy().isUneven());
-    assertTrue(world.step());
-    assertEquals(3, world.racksOf(world.chunks.get(0)));
-    assertFalse(world.step());
+  void movesAChunkToAMissingRackInABalancedCluster() {
+    FakeCluster cluster = new FakeCluster(4, 3);
+    cluster.chunks.put(0, List.of(store(0), store(1), store(3)));
+    assertFalse(cluster.policy().isUneven());
+    assertTrue(cluster.step());
+    assertEquals(3, cluster.racksOf(cluster.chunks.get(0)));
+    assertFalse(cluster.step());
   }
 
   @Test
   void aRackWhoseServersAreMuchFullerThanOthersGetsNoMore() {
-    World world = new World(4, 3);
+    FakeCluster cluster = new FakeCluster(4, 3);
     for (int i = 0; i < 80; i++) {
-      world.chunks.put(i, List.of(store(0), store(1), store(3)));
+      cluster.chunks.put(i, List.of(store(0), store(1), store(3)));
     }
-    while (world.step()) {}
-    double small = world.targets().get(store(2)).fullness(0);
-    assertEquals(world.mean() + THRESHOLD, small, 0.011, "as much as it can take");
-    assertEquals(2, world.racksOf(world.chunks.get(79)));
+    while (cluster.step()) {}
+    double small = cluster.targets().get(store(2)).fullness(0);
+    assertEquals(cluster.mean() + THRESHOLD, small, 0.011, "as much as it can take");
+    assertEquals(2, cluster.racksOf(cluster.chunks.get(79)));
   }
 
   @Test
   void nothingMoreGoesToAServerInTheSameStep() {
-    World world = new World(4, 3);
+    FakeCluster cluster = new FakeCluster(4, 3);
     ChunkRow row = chunk(1, List.of(store(0), store(1), store(3)));
-    BalancePolicy policy = world.policy();
-    BalancePolicy.Move move = policy.move(row, 3, world);
+    BalancePolicy policy = cluster.policy();
+    BalancePolicy.Move move = policy.move(row, 3, cluster);
     assertEquals(store(2), move.to());
     policy.ordered(move);
-    assertNull(policy.move(row, 3, world));
+    assertNull(policy.move(row, 3, cluster));
   }
 
   @Test
   void aFullDiskIsRelievedByItsSiblingThoughOtherChunkserversHaveEmptierDisks() {
-    World world = new World(6, 1);
-    world.disksPerChunkserver = 2;
+    FakeCluster cluster = new FakeCluster(6, 1);
+    cluster.disksPerChunkserver = 2;
     int[] chunksOnDisk = {90, 25, 20, 20, 20, 20};
     for (int disk = 0; disk < 6; disk++) {
       for (int i = 0; i < chunksOnDisk[disk]; i++) {
-        world.chunks.put(world.chunks.size(), List.of(store(disk)));
+        cluster.chunks.put(cluster.chunks.size(), List.of(store(disk)));
       }
     }
     ChunkRow row = chunk(1, List.of(store(0), store(2), store(4)));
-    assertEquals(new BalancePolicy.Move(store(0), store(1)), world.policy().move(row, 3, world));
+    assertEquals(
+        new BalancePolicy.Move(store(0), store(1)), cluster.policy().move(row, 3, cluster));
   }
 }

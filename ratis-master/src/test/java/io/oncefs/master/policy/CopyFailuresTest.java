@@ -13,51 +13,51 @@ class CopyFailuresTest {
   private static final StoreId STORE = new StoreId(new Id128(1, 1));
   private static final StoreId OTHER = new StoreId(new Id128(1, 2));
 
-  private final CopyFailures refusals = new CopyFailures();
+  private final CopyFailures failures = new CopyFailures();
 
   private boolean mayTake(StoreId store, int chunk, long second) {
-    return refusals.mayTake(store, new ChunkId(chunk), second * SECOND);
+    return failures.mayTake(store, new ChunkId(chunk), second * SECOND);
   }
 
-  private void refuse(int chunk, long second) {
-    refusals.failed(STORE, new ChunkId(chunk), second * SECOND);
+  private void fail(int chunk, long second) {
+    failures.failed(STORE, new ChunkId(chunk), second * SECOND);
   }
 
   @Test
-  void aCopyThatFailedIsNotOrderedThereForAWhileThatGrows() {
-    refuse(1, 0);
+  void backsOffExponentiallyAfterAFailedCopy() {
+    fail(1, 0);
     assertFalse(mayTake(STORE, 1, 9));
-    assertTrue(mayTake(STORE, 2, 9), "the trouble may be with that chunk");
+    assertTrue(mayTake(STORE, 2, 9), "the fault may be with that chunk");
     assertTrue(mayTake(OTHER, 1, 9));
     assertTrue(mayTake(STORE, 1, 10));
-    refuse(1, 20);
+    fail(1, 20);
     assertFalse(mayTake(STORE, 1, 39));
     assertTrue(mayTake(STORE, 1, 40));
   }
 
   @Test
-  void aServerThatFailsWithSeveralIsLeftAloneUntilItMakesOne() {
-    refuse(1, 0);
-    refuse(2, 0);
-    refuse(3, 0);
+  void avoidsAServerThatFailsOnSeveralChunksUntilItSucceeds() {
+    fail(1, 0);
+    fail(2, 0);
+    fail(3, 0);
     assertFalse(mayTake(STORE, 4, 9));
     assertTrue(mayTake(STORE, 4, 10), "three at once count as one");
-    refuse(4, 11);
+    fail(4, 11);
     assertFalse(mayTake(STORE, 5, 30));
     assertTrue(mayTake(STORE, 5, 31));
-    refusals.copied(STORE);
-    refuse(5, 32);
+    failures.copied(STORE);
+    fail(5, 32);
     assertTrue(mayTake(STORE, 6, 32));
   }
 
   @Test
-  void chunksThatNobodyCouldCopySayNothingOfTheServer() {
+  void chunksWithoutASourceDoNotCountAgainstTheServer() {
     for (int chunk = 1; chunk <= 3; chunk++) {
-      refusals.failedWithoutSource(STORE, new ChunkId(chunk), 0);
+      failures.failedWithoutSource(STORE, new ChunkId(chunk), 0);
       assertFalse(mayTake(STORE, chunk, 9));
     }
     assertTrue(mayTake(STORE, 4, 0));
-    refuse(4, 0);
+    fail(4, 0);
     assertTrue(mayTake(STORE, 5, 0), "it is the first that counts");
   }
 }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a round orders, by how full and how busy the servers are. */
+/** Tests which copies a round orders, depending on how full and how busy the servers are. */
 class CopyPlannerTest {
   private static final int ARRIVING_MAX = 2;
   private static final long CAPACITY = 1L << 40;
@@ -49,7 +49,7 @@ class CopyPlannerTest {
   private final Map<StoreId, Target> targets = new LinkedHashMap<>();
   private final Set<StoreId> paused = new HashSet<>();
 
-  /** The table of each read of the last call. */
+  /** The table of each read in the last step. */
   private final List<TableSpec<?, ?>> reads = new ArrayList<>();
 
   private void server(int number, String rack, long freeBytes) {
@@ -60,7 +60,7 @@ class CopyPlannerTest {
     targets.put(store(number), new Target(store(number), rack, freeBytes, CAPACITY, 0));
   }
 
-  /** Store 23 is disk 3 of chunkserver 2. */
+  /** Registers a disk. Store 23 is disk 3 of chunkserver 2. */
   private void disk(int number, long freeBytes) {
     String host = "host" + number / 10;
     state.apply(
@@ -71,14 +71,14 @@ class CopyPlannerTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GONE", "LEAVING"})
-  void aDiskIsReplacedOnItsOwnChunkserverIfAllOthersHaveAReplica(ServerState going) {
+  @EnumSource(names = {"LOST", "DECOMMISSIONING"})
+  void aDiskIsReplacedOnItsOwnChunkserverIfAllOthersHaveAReplica(ServerState diskState) {
     for (int disk : List.of(11, 12, 21, 22, 31)) {
       disk(disk, CAPACITY);
     }
     disk(32, CAPACITY - (1 << 30));
     ChunkId chunk = sealed("/a", 11, 21, 31);
-    states.put(store(31), going);
+    states.put(store(31), diskState);
     targets.remove(store(31));
     assertEquals(List.of(new CopyPlan(chunk, candidate(32, 1))), planned());
   }
@@ -108,14 +108,14 @@ class CopyPlannerTest {
     return chunk;
   }
 
-  /** What one call orders, which goes through all chunks. */
+  /** Returns the copies that one step over all chunks orders. */
   private List<CopyPlan> planned() {
     return planned(100);
   }
 
   private List<CopyPlan> planned(int chunks) {
     reads.clear();
-    return state.look(rows -> round.step(view(counted(rows)), looked -> looked == chunks)).stream()
+    return state.read(rows -> round.step(view(counted(rows)), looked -> looked == chunks)).stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())
@@ -151,7 +151,7 @@ class CopyPlannerTest {
         (row, leaving) -> true);
   }
 
-  /** What was written since is on the new servers only: there is no third one with room. */
+  /** New chunks are only on the two new servers, because no third one has space. */
   @Test
   void aFullClusterIsRelievedByNewServersThoughChunksThereLackAReplica() {
     for (int full = 1; full <= 3; full++) {
@@ -186,7 +186,10 @@ class CopyPlannerTest {
     assertEquals(List.of(new CopyPlan(chunk, candidate(3, 1))), planned(0));
   }
 
-  /** So many chunks on the first two servers wait: the third is paused, all others are busy. */
+  /**
+   * Creates chunks on the first two servers that must wait, because the third is paused and all
+   * others are busy.
+   */
   private void waiting(int chunks, int servers) {
     for (int i = 1; i <= servers; i++) {
       server(i, "", CAPACITY);
@@ -201,14 +204,14 @@ class CopyPlannerTest {
   }
 
   @Test
-  void onlyAServerThatIsChosenIsLookedUpForWhatItHasToDrop() {
+  void readsDropOrdersOnlyForAChosenServer() {
     waiting(50, 20);
     assertEquals(List.of(), planned());
     assertEquals(0, Collections.frequency(reads, ChunkTables.GARBAGE));
   }
 
   @Test
-  void oneCallDoesNotTryAllThatWait() {
+  void oneStepDoesNotTryTheWholeBacklog() {
     waiting(2_000, 4);
     planned(Integer.MAX_VALUE);
     assertEquals(List.of(), planned(1));
@@ -217,7 +220,7 @@ class CopyPlannerTest {
   }
 
   @Test
-  void thoseThatHaveToWaitHideNoneThatCanBeCopied() {
+  void blockedChunksDoNotStarveOthers() {
     waiting(2_000, 4);
     ChunkId last = sealed("/last", 1, 4);
     List<CopyPlan> plans = new ArrayList<>(planned(Integer.MAX_VALUE));
@@ -227,9 +230,9 @@ class CopyPlannerTest {
     assertEquals(List.of(new CopyPlan(last, candidate(2, 1))), plans);
   }
 
-  /** Were they left to wait, they would keep replicas from moving. */
+  /** If they stayed in the backlog, they would block the balancer. */
   @Test
-  void howeverManyNoServerCanTakeNoneOfThemWaits() {
+  void chunksWithoutADestinationLeaveTheBacklog() {
     waiting(2_000, 3);
     targets.remove(store(3));
     planned(Integer.MAX_VALUE);

@@ -10,7 +10,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.model.ServerRow;
 import org.junit.jupiter.api.Test;
 
-/** With a lease of 10 and trust after 3 units of time. */
+/** Uses a lease of 10 time units. A heartbeat is fresh for 3. */
 class LivenessTest {
   private static final StoreId STORE = new StoreId(new Id128(1, 1));
 
@@ -19,7 +19,7 @@ class LivenessTest {
   @Test
   void aLeaseExpiresAfterItsTime() {
     run(0, 20);
-    heard(20);
+    heartbeat(20);
     run(20, 30);
     assertFalse(liveness.isExpired(STORE, 30));
     run(30, 31);
@@ -28,7 +28,7 @@ class LivenessTest {
   }
 
   @Test
-  void aMasterThatHasJustStartedMissesNobody() {
+  void noLeaseExpiresUntilTheMasterHasListenedForOne() {
     assertFalse(liveness.isExpired(STORE, 10));
     run(0, 11);
     assertTrue(liveness.isExpired(STORE, 11));
@@ -36,8 +36,8 @@ class LivenessTest {
   }
 
   @Test
-  void aMasterThatStoodStillBlamesNobodyElse() {
-    heard(1);
+  void leasesRestartAfterTheMasterWasPaused() {
+    heartbeat(1);
     run(1, 5);
     liveness.tick(70);
     assertFalse(liveness.isExpired(STORE, 70), "its heartbeats wait unread");
@@ -48,72 +48,72 @@ class LivenessTest {
   }
 
   @Test
-  void whoIsSilentForThreeHeartbeatsGetsNoNewReplica() {
-    heard(5);
+  void aServerWithoutAFreshHeartbeatIsNotTrusted() {
+    heartbeat(5);
     assertTrue(liveness.isTrusted(server(1), 8));
     assertFalse(liveness.isTrusted(server(1), 9));
     assertTrue(liveness.isLive(STORE, 9));
   }
 
   @Test
-  void whoHasNotRegisteredItsNewStartGetsNoNewReplica() {
-    heard(5);
+  void aServerInAnotherGenerationIsNotTrusted() {
+    heartbeat(5);
     assertFalse(liveness.isTrusted(server(2), 5));
   }
 
   @Test
   void aSuspectIsClearedByAHeartbeatAfterAWhile() {
-    heard(5);
+    heartbeat(5);
     liveness.suspect(STORE, 6);
-    heard(7);
+    heartbeat(7);
     liveness.tick(8);
     assertFalse(liveness.isTrusted(server(1), 8), "too early");
-    heard(10);
+    heartbeat(10);
     liveness.tick(10);
     assertTrue(liveness.isTrusted(server(1), 10));
   }
 
   @Test
   void aSuspectThatStaysSilentStaysSuspect() {
-    heard(5);
+    heartbeat(5);
     liveness.suspect(STORE, 6);
     run(6, 8);
     assertFalse(liveness.isTrusted(server(1), 8));
   }
 
   @Test
-  void whoIsSuspectedAgainAndAgainIsLeftAloneForLonger() {
+  void repeatedSuspicionDoublesTheBackoff() {
     liveness.suspect(STORE, 6);
-    heard(12);
+    heartbeat(12);
     assertTrue(liveness.isTrusted(server(1), 12));
     liveness.suspect(STORE, 12);
-    heard(17);
+    heartbeat(17);
     assertFalse(liveness.isTrusted(server(1), 17), "twice as long");
-    heard(19);
+    heartbeat(19);
     assertTrue(liveness.isTrusted(server(1), 19));
-    heard(12 + 385);
+    heartbeat(12 + 385);
     liveness.suspect(STORE, 12 + 385);
-    heard(12 + 389);
+    heartbeat(12 + 389);
     assertTrue(liveness.isTrusted(server(1), 12 + 389), "forgiven after a long time");
   }
 
   @Test
   void aFreshStartClearsASuspectAtOnce() {
-    heard(5);
+    heartbeat(5);
     liveness.suspect(STORE, 6);
     liveness.started(STORE, 6);
     assertTrue(liveness.isTrusted(server(1), 6));
   }
 
   @Test
-  void aServerIsSettledSixLeasesAfterItsStart() {
-    assertTrue(liveness.isWarm(STORE, 5), "nobody here saw it start");
+  void aServerIsWarmSixLeasesAfterItsStart() {
+    assertTrue(liveness.isWarm(STORE, 5), "this node did not see it start");
     liveness.started(STORE, 6);
     assertFalse(liveness.isWarm(STORE, 6 + 60));
     assertTrue(liveness.isWarm(STORE, 6 + 61));
   }
 
-  private void heard(long now) {
+  private void heartbeat(long now) {
     liveness.onHeartbeat(new HeartbeatReport(STORE, new Generation(1), 100, 50, 2, 4), now);
   }
 

@@ -27,16 +27,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Six servers; the last chunks of many are on one that the others are not on. */
+/**
+ * Uses six servers. Only the last ten of fifty chunks have a replica on the server that is lost.
+ */
 class LostServerScanTest {
   private static final int SERVERS = 6;
   private static final int OTHERS = 40;
   private static final int LOST = 4;
-  private static final long ROOM = 1L << 40;
+  private static final long CAPACITY = 1L << 40;
 
   private final Fixture state = new Fixture();
   private final Map<StoreId, ServerState> states = new HashMap<>();
-  private final List<ChunkId> onTheLost = new ArrayList<>();
+  private final List<ChunkId> onLostServer = new ArrayList<>();
 
   @BeforeEach
   void chunks() {
@@ -48,7 +50,7 @@ class LostServerScanTest {
       sealed("/other" + i, 1, 2, 3);
     }
     for (int i = 0; i < 10; i++) {
-      onTheLost.add(sealed("/lost" + i, 1, 2, LOST));
+      onLostServer.add(sealed("/lost" + i, 1, 2, LOST));
     }
   }
 
@@ -66,7 +68,8 @@ class LostServerScanTest {
     new ServerList(new Registry(rows))
         .servers()
         .forEach(each -> registered.put(each.store(), each));
-    Map<StoreId, Target> targets = Map.of(store(5), new Target(store(5), "", ROOM, ROOM, 0));
+    Map<StoreId, Target> targets =
+        Map.of(store(5), new Target(store(5), "", CAPACITY, CAPACITY, 0));
     return new RepairRound.View(
         rows,
         registered,
@@ -81,17 +84,17 @@ class LostServerScanTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GONE", "LEAVING"})
-  void whatALostServerHadIsCopiedBeforeTheRoundComesBy(ServerState lost) {
+  @EnumSource(names = {"LOST", "DECOMMISSIONING"})
+  void copiesALostServersChunksBeforeTheRoundReachesThem(ServerState lost) {
     RepairRound round = new RepairRound(100);
     assertEquals(List.of(), planned(round));
     states.put(store(LOST), lost);
-    assertEquals(onTheLost, planned(round));
+    assertEquals(onLostServer, planned(round));
   }
 
-  /** In one call that looks at one chunk of the round. */
+  /** Returns the copies that a step orders which scans one chunk of the round. */
   private List<ChunkId> planned(RepairRound round) {
-    return state.look(rows -> round.step(view(rows), looked -> true)).stream()
+    return state.read(rows -> round.step(view(rows), looked -> true)).stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())
@@ -100,22 +103,22 @@ class LostServerScanTest {
   }
 
   @Test
-  void eachIsFoundOnceAndAgainIfTheServerIsLostAgain() {
-    LostServerScan walk = new LostServerScan();
-    assertEquals(List.of(), step(walk, 4));
+  void findsEachChunkOncePerLossOfTheServer() {
+    LostServerScan scan = new LostServerScan();
+    assertEquals(List.of(), step(scan, 4));
     states.put(store(LOST), ServerState.LOST);
-    assertEquals(onTheLost.subList(0, 4), step(walk, 4));
-    assertEquals(onTheLost.subList(4, 8), step(walk, 4));
-    assertEquals(List.of(), step(walk, 0));
-    assertEquals(onTheLost.subList(8, 10), step(walk, 4));
-    assertEquals(List.of(), step(walk, 4));
+    assertEquals(onLostServer.subList(0, 4), step(scan, 4));
+    assertEquals(onLostServer.subList(4, 8), step(scan, 4));
+    assertEquals(List.of(), step(scan, 0));
+    assertEquals(onLostServer.subList(8, 10), step(scan, 4));
+    assertEquals(List.of(), step(scan, 4));
     states.put(store(LOST), ServerState.HEALTHY);
-    assertEquals(List.of(), step(walk, 4));
+    assertEquals(List.of(), step(scan, 4));
     states.put(store(LOST), ServerState.LOST);
-    assertEquals(onTheLost.subList(0, 4), step(walk, 4));
+    assertEquals(onLostServer.subList(0, 4), step(scan, 4));
   }
 
-  private List<ChunkId> step(LostServerScan walk, int max) {
-    return state.look(rows -> walk.step(view(rows), max));
+  private List<ChunkId> step(LostServerScan scan, int max) {
+    return state.read(rows -> scan.step(view(rows), max));
   }
 }

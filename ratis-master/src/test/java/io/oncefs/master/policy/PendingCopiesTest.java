@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A replica moves from the first server to the fourth. */
+/** Moves a replica from the first server to the fourth. */
 class PendingCopiesTest {
   private static final StoreId FROM = store(1);
   private static final StoreId TO = store(4);
@@ -40,23 +40,23 @@ class PendingCopiesTest {
     IntStream.rangeClosed(1, 4).forEach(each -> state.register(each, 1));
     chunk = state.tail(state.create("/f"), null).description().chunk();
     state.seal(chunk, AT, 1, 2, 3);
-    beat();
-    look();
+    heartbeat();
+    refresh();
     pendingCopies.addOutgoing(FROM, chunk, AT.length());
     pendingCopies.addIncoming(TO, chunk, AT.length());
     state.apply(new Command.PlanCopies(List.of(new CopyPlan(chunk, candidate(4, 1)))));
   }
 
-  private void beat() {
+  private void heartbeat() {
     now++;
     for (StoreId each : List.of(FROM, TO)) {
       liveness.onHeartbeat(new HeartbeatReport(each, new Generation(1), 100, 50, 1, 4), now);
     }
   }
 
-  private void look() {
+  private void refresh() {
     now++;
-    state.look(
+    state.read(
         rows -> {
           pendingCopies.refresh(rows, liveness, now);
           return null;
@@ -66,51 +66,51 @@ class PendingCopiesTest {
   private void settle(StoreId store, Kind kind) {
     ReplicaKey copy = new ReplicaKey(store, chunk.value());
     var orders = kind == Kind.DROPPED ? ChunkTables.GARBAGE : ChunkTables.ARRIVING;
-    long number = state.look(rows -> rows.rows(orders).get(copy));
+    long number = state.read(rows -> rows.rows(orders).get(copy));
     state.apply(
         new Command.SettleOrders(store, List.of(new SettledOrder(number, chunk, kind, AT))));
   }
 
-  private void assertMoving(long going, long coming) {
+  private void assertMoving(long outgoing, long incoming) {
     assertEquals(
-        List.of(going, coming),
+        List.of(outgoing, incoming),
         List.of(pendingCopies.outgoingBytes(FROM, OTHER), pendingCopies.incomingBytes(TO)));
   }
 
   @Test
-  void aMoveCountsUntilAHeartbeatThatIsLaterThanItsEnd() {
-    beat();
-    look();
+  void aMoveCountsUntilTheFirstHeartbeatAfterItsEnd() {
+    heartbeat();
+    refresh();
     assertMoving(20, 20);
-    beat();
+    heartbeat();
     settle(TO, Kind.COPIED);
-    look();
+    refresh();
     assertMoving(20, 20);
-    beat();
-    look();
+    heartbeat();
+    refresh();
     assertMoving(20, 0);
     state.apply(new Command.DismissReplica(chunk, FROM, 3));
-    beat();
-    look();
+    heartbeat();
+    refresh();
     assertMoving(20, 0);
     settle(FROM, Kind.DROPPED);
-    look();
+    refresh();
     assertMoving(20, 0);
-    beat();
-    look();
+    heartbeat();
+    refresh();
     assertMoving(0, 0);
   }
 
   @Test
-  void whoseReplicaGoesIsAskedWithoutThatReplica() {
+  void outgoingBytesExcludeTheGivenChunk() {
     assertEquals(0, pendingCopies.outgoingBytes(FROM, chunk));
     assertMoving(20, 20);
   }
 
   @Test
-  void aLostServerIsPartOfNoMove() {
+  void forgetsTheMovesOfALostServer() {
     now += LEASE;
-    look();
+    refresh();
     assertMoving(0, 0);
   }
 }

@@ -28,8 +28,8 @@ class PlacementTest {
   private static final long GIB = 1L << 30;
   private static final long CHUNK = 64L << 20;
 
-  private final List<Site> sites = new ArrayList<>();
-  private PlacementAffinity company = PlacementAffinity.none();
+  private final List<Site> servers = new ArrayList<>();
+  private PlacementAffinity affinity = PlacementAffinity.none();
 
   @Test
   void differentRacksComeBeforeLessLoad() {
@@ -50,7 +50,7 @@ class PlacementTest {
   }
 
   @Test
-  void equalsTakeTurnsAtBeingPrimary() {
+  void equalServersShareThePrimaries() {
     for (int i = 1; i <= 3; i++) {
       add(i, "a", 0);
     }
@@ -62,41 +62,41 @@ class PlacementTest {
   }
 
   @Test
-  void theServerThatWasInTroubleIsNotPrimaryAgainIfThereIsAnother() {
+  void choosesAnotherPrimaryAfterAFailure() {
     for (int i = 1; i <= 3; i++) {
       add(i, "a", 0);
     }
     for (long entropy = 0; entropy < 50; entropy++) {
       assertNotEquals(2, choose(3, 2, 2, entropy).get(0));
     }
-    sites.clear();
+    servers.clear();
     add(2, "a", 0);
     assertEquals(List.of(2), choose(1, 1, 2, 7));
   }
 
   @Test
-  void whoLedAChunkThatEndedWellLeadsTheNextUnlessItLeadsMoreThanOthers() {
+  void keepsThePrimaryUnlessItHasMorePrimariesThanOthers() {
     addLeading(1, 4);
     addLeading(2, 3);
     addLeading(3, 4);
     for (long entropy = 0; entropy < 50; entropy++) {
       assertEquals(1, choose(3, 2, new PreviousChunk(store(1), false), entropy).get(0));
     }
-    sites.set(0, leading(1, 5));
+    servers.set(0, leading(1, 5));
     for (long entropy = 0; entropy < 50; entropy++) {
       assertEquals(2, choose(3, 2, new PreviousChunk(store(1), false), entropy).get(0));
     }
   }
 
   @Test
-  void aServerThatHasJustStartedLeadsOnlyIfThereIsNoOther() {
-    sites.add(new Site(server(1, "a"), true, false, 100 * GIB, 0, 0));
+  void aNewlyStartedServerIsPrimaryOnlyAsALastResort() {
+    servers.add(new Site(server(1, "a"), true, false, 100 * GIB, 0, 0));
     add(2, "a", 7);
     add(3, "a", 7);
     for (long entropy = 0; entropy < 50; entropy++) {
       assertEquals(3, choose(3, 2, 2, entropy).get(0));
     }
-    sites.subList(1, 3).clear();
+    servers.subList(1, 3).clear();
     assertEquals(List.of(1), choose(1, 1, (PreviousChunk) null, 7));
   }
 
@@ -107,7 +107,7 @@ class PlacementTest {
     addUntrusted(3);
     addUntrusted(4);
     assertEquals(Set.of(1, 2), new HashSet<>(choose(3, 2, (PreviousChunk) null, 1)));
-    sites.remove(1);
+    servers.remove(1);
     List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
     assertEquals(2, chosen.size());
     assertEquals(1, chosen.get(0), "and is not the primary");
@@ -117,39 +117,39 @@ class PlacementTest {
   void whateverTheClusterReplicasAreSpreadOverItsRacks() {
     for (long seed = 0; seed < 2_000; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      sites.clear();
+      servers.clear();
       int racks = 1 + random.nextInt(5);
       for (int i = 1; i <= 1 + random.nextInt(12); i++) {
         add(i, "rack" + random.nextInt(racks), random.nextInt(100));
       }
       int goal = 1 + random.nextInt(5);
       List<Integer> chosen = choose(goal, 1, (PreviousChunk) null, seed);
-      assertEquals(Math.min(goal, sites.size()), chosen.size());
+      assertEquals(Math.min(goal, servers.size()), chosen.size());
       assertEquals(chosen.size(), new HashSet<>(chosen).size());
       Map<String, Long> taken = perRack(chosen);
-      Map<String, Long> there =
-          perRack(sites.stream().map(site -> (int) site.server().store().id().low()).toList());
-      assertEquals(Math.min(goal, there.size()), taken.size(), "as many racks as can be");
+      Map<String, Long> available =
+          perRack(servers.stream().map(site -> (int) site.server().store().id().low()).toList());
+      assertEquals(Math.min(goal, available.size()), taken.size(), "as many racks as can be");
       long most = Collections.max(taken.values());
-      there.forEach(
-          (rack, servers) ->
+      available.forEach(
+          (rack, count) ->
               assertTrue(
-                  taken.getOrDefault(rack, 0L) >= Math.min(servers, most - 1),
+                  taken.getOrDefault(rack, 0L) >= Math.min(count, most - 1),
                   () -> rack + " has too few of " + taken));
     }
   }
 
-  private Map<String, Long> perRack(List<Integer> servers) {
-    return servers.stream()
-        .map(each -> sites.get(each - 1).server().rack())
+  private Map<String, Long> perRack(List<Integer> numbers) {
+    return numbers.stream()
+        .map(each -> servers.get(each - 1).server().rack())
         .collect(Collectors.groupingBy(rack -> rack, Collectors.counting()));
   }
 
   @Test
   void aServerWithoutSpaceIsNotTaken() {
     add(1, "a", 0);
-    sites.add(new Site(server(2, "a"), true, true, 4 * CHUNK - 1, 0, 0));
-    sites.add(new Site(server(3, "a"), true, true, 4 * CHUNK, 0, 0));
+    servers.add(new Site(server(2, "a"), true, true, 4 * CHUNK - 1, 0, 0));
+    servers.add(new Site(server(3, "a"), true, true, 4 * CHUNK, 0, 0));
     assertEquals(Set.of(1, 3), new HashSet<>(choose(3, 1, (PreviousChunk) null, 1)));
   }
 
@@ -160,7 +160,7 @@ class PlacementTest {
     }
     Map<List<Integer>, Integer> together = new HashMap<>();
     for (int client = 0; client < 1_000; client++) {
-      company = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
+      affinity = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
       List<Integer> chosen = choose(3, 2, (PreviousChunk) null, client);
       assertEquals(chosen, choose(3, 2, (PreviousChunk) null, -client), "whatever the entropy");
       assertEquals(3, perRack(chosen).size());
@@ -171,57 +171,58 @@ class PlacementTest {
   }
 
   @Test
-  void aClientsTailsStayWhereTheyAreWhenAServerOfOthersComesOrGoes() {
+  void aClientsPlacementDoesNotDependOnUnusedServers() {
     for (int i = 1; i <= 9; i++) {
       add(i, "a", 0);
     }
-    company = PlacementAffinity.of(new Id128(7, 7));
+    affinity = PlacementAffinity.of(new Id128(7, 7));
     List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
-    sites.removeIf(site -> !chosen.contains((int) site.server().store().id().low()));
+    servers.removeIf(site -> !chosen.contains((int) site.server().store().id().low()));
     assertEquals(chosen, choose(3, 2, (PreviousChunk) null, 2));
   }
 
   @Test
-  void whoHasFarMoreToDoThanOthersIsNoCompany() {
-    company = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
+  void affinityIgnoresAnOverloadedServer() {
+    affinity = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
     for (int i = 1; i <= 6; i++) {
       add(i, "a", i <= 3 ? Placement.AFFINITY_EXCESS_MAX - 1 : 0);
     }
     assertEquals(List.of(1, 2, 3), choose(3, 2, (PreviousChunk) null, 1));
-    sites.set(1, new Site(server(2, "a"), true, true, 100 * GIB, Placement.AFFINITY_EXCESS_MAX, 0));
+    servers.set(
+        1, new Site(server(2, "a"), true, true, 100 * GIB, Placement.AFFINITY_EXCESS_MAX, 0));
     assertFalse(choose(3, 2, (PreviousChunk) null, 1).contains(2));
   }
 
   @Test
-  void whoLeadsFarMoreThanOthersDoesNotLeadForCompany() {
-    company = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
+  void affinityIgnoresAServerWithTooManyPrimaries() {
+    affinity = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
     addLeading(1, Placement.AFFINITY_EXCESS_MAX);
     addLeading(2, 1);
     addLeading(3, 1);
     assertEquals(1, choose(3, 2, (PreviousChunk) null, 1).get(0));
-    sites.set(2, leading(3, 0));
+    servers.set(2, leading(3, 0));
     assertEquals(2, choose(3, 2, (PreviousChunk) null, 1).get(0));
   }
 
-  /** A new or a larger one among older ones takes its share of clients, not all of them. */
+  /** A new or larger server gets its share of the clients, not all of them. */
   @Test
-  void whoHasFarMoreSpaceThanOthersDoesNotLeadAllTails() {
+  void aMuchLargerServerDoesNotGetAllPrimaries() {
     for (int i = 1; i <= 5; i++) {
-      sites.add(new Site(server(i, "a"), true, true, (i == 5 ? 300 : 100) * GIB, 0, 0));
+      servers.add(new Site(server(i, "a"), true, true, (i == 5 ? 300 : 100) * GIB, 0, 0));
     }
-    Map<Integer, Integer> led = new HashMap<>();
+    Map<Integer, Integer> placements = new HashMap<>();
     for (int client = 0; client < 1_000; client++) {
-      company = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
-      led.merge(choose(3, 2, (PreviousChunk) null, client).get(0), 1, Integer::sum);
+      affinity = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
+      placements.merge(choose(3, 2, (PreviousChunk) null, client).get(0), 1, Integer::sum);
     }
-    assertTrue(Collections.max(led.values()) < 2 * 1_000 / 5, led::toString);
+    assertTrue(Collections.max(placements.values()) < 2 * 1_000 / 5, placements::toString);
   }
 
   @Test
-  void whoHasFarLessSpaceThanOthersIsNoCompany() {
-    company = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
+  void affinityIgnoresANearlyFullServer() {
+    affinity = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
     for (int i = 1; i <= 5; i++) {
-      sites.add(new Site(server(i, "a"), true, true, (i == 2 ? 49 : 100) * GIB, 0, 0));
+      servers.add(new Site(server(i, "a"), true, true, (i == 2 ? 49 : 100) * GIB, 0, 0));
     }
     List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
     assertTrue(chosen.containsAll(List.of(1, 3)), chosen::toString);
@@ -229,21 +230,21 @@ class PlacementTest {
   }
 
   @Test
-  void afterTroubleAllTailsOfAServerGoToTheSameOthers() {
-    company = PlacementAffinity.after(List.of(store(2), store(3), store(1)));
+  void allTailsOfAFailedServerGetTheSameReplacement() {
+    affinity = PlacementAffinity.after(List.of(store(2), store(3), store(1)));
     for (int i = 1; i <= 7; i++) {
       add(i, "a", 0);
     }
-    Set<List<Integer>> led = new HashSet<>();
+    Set<List<Integer>> placements = new HashSet<>();
     for (long entropy = 0; entropy < 50; entropy++) {
       assertEquals(3, choose(3, 2, 2, entropy).get(0));
     }
-    sites.remove(1);
+    servers.remove(1);
     for (long entropy = 0; entropy < 50; entropy++) {
-      led.add(choose(3, 2, 2, entropy));
+      placements.add(choose(3, 2, 2, entropy));
     }
-    assertEquals(1, led.size(), led::toString);
-    assertTrue(led.iterator().next().containsAll(List.of(3, 1)));
+    assertEquals(1, placements.size(), placements::toString);
+    assertTrue(placements.iterator().next().containsAll(List.of(3, 1)));
   }
 
   @Test
@@ -252,7 +253,7 @@ class PlacementTest {
       String host = "host" + disk / 3;
       ServerRow row =
           new ServerRow(store(disk), new Generation(1), host + ":" + disk, host + ":99", "", 0);
-      sites.add(new Site(row, true, true, 100 * GIB, 0, 0));
+      servers.add(new Site(row, true, true, 100 * GIB, 0, 0));
     }
     Set<Integer> used = new HashSet<>();
     for (long entropy = 0; entropy < 50; entropy++) {
@@ -261,7 +262,7 @@ class PlacementTest {
       used.addAll(chosen);
     }
     assertEquals(9, used.size());
-    assertEquals(3, Placement.chunkservers(sites.stream()));
+    assertEquals(3, Placement.chunkservers(servers.stream()));
   }
 
   @Test
@@ -269,7 +270,7 @@ class PlacementTest {
     for (int host = 1; host <= 3; host++) {
       ServerRow row =
           new ServerRow(store(host), new Generation(1), "h" + host + ":1", "localhost:3", "", 0);
-      sites.add(new Site(row, true, true, 100 * GIB, 0, 0));
+      servers.add(new Site(row, true, true, 100 * GIB, 0, 0));
     }
     assertEquals(3, choose(3, 2, (PreviousChunk) null, 0).size());
   }
@@ -280,7 +281,7 @@ class PlacementTest {
   }
 
   private List<Integer> choose(int goal, int minimum, PreviousChunk before, long entropy) {
-    return Placement.choose(sites, new Request(goal, minimum, CHUNK, before, company), entropy)
+    return Placement.choose(servers, new Request(goal, minimum, CHUNK, before, affinity), entropy)
         .stream()
         .map(Candidate::store)
         .map(store -> (int) store.id().low())
@@ -288,11 +289,11 @@ class PlacementTest {
   }
 
   private void add(int number, String rack, int openChunks) {
-    sites.add(new Site(server(number, rack), true, true, 100 * GIB, openChunks, 0));
+    servers.add(new Site(server(number, rack), true, true, 100 * GIB, openChunks, 0));
   }
 
   private void addLeading(int number, int openPrimaries) {
-    sites.add(leading(number, openPrimaries));
+    servers.add(leading(number, openPrimaries));
   }
 
   private static Site leading(int number, int openPrimaries) {
@@ -300,7 +301,7 @@ class PlacementTest {
   }
 
   private void addUntrusted(int number) {
-    sites.add(new Site(server(number, "a"), false, true, 100 * GIB, 0, 0));
+    servers.add(new Site(server(number, "a"), false, true, 100 * GIB, 0, 0));
   }
 
   private static ServerRow server(int number, String rack) {

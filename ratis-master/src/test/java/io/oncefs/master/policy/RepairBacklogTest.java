@@ -16,11 +16,11 @@ class RepairBacklogTest {
     return new ChunkId(number);
   }
 
-  private void remember(long number, int missing, int left) {
-    backlog.update(chunk(number), new ReplicaNeed.Copies(missing, left));
+  private void remember(long number, int missing, int sources) {
+    backlog.update(chunk(number), new ReplicaNeed.Copies(missing, sources));
   }
 
-  /** What one offer comes to if none is taken. */
+  /** Returns the chunks that one offer presents if none is taken. */
   private List<ChunkId> offered() {
     List<ChunkId> offered = new ArrayList<>();
     backlog.offer(each -> !offered.add(each), () -> false);
@@ -28,7 +28,7 @@ class RepairBacklogTest {
   }
 
   @Test
-  void theWorstOffComeFirstThenWhoWasFoundFirst() {
+  void ordersByUrgencyAndThenByArrival() {
     remember(3, 1, 2);
     remember(1, 1, 2);
     remember(2, 1, 1);
@@ -40,7 +40,7 @@ class RepairBacklogTest {
   }
 
   @Test
-  void whoIsWorstOffIsToldByWhatIsLeftThenByWhatIsMissing() {
+  void urgencyDependsOnSourcesAndThenOnMissingReplicas() {
     remember(1, 2, 0);
     remember(2, 1, 2);
     remember(3, 3, 2);
@@ -49,7 +49,7 @@ class RepairBacklogTest {
   }
 
   @Test
-  void howeverManyAreRememberedAnotherThatIsWorseOffFindsAPlace() {
+  void aMoreUrgentChunkEvictsAnotherFromAFullBacklog() {
     int most = backlog.remainingCapacity();
     for (int i = 1; i <= most; i++) {
       remember(i, 1, 2);
@@ -61,11 +61,11 @@ class RepairBacklogTest {
     List<ChunkId> all = new ArrayList<>();
     backlog.offer(all::add, () -> false);
     assertEquals(most, all.size());
-    assertFalse(all.contains(chunk(most + 2)), "nobody makes room for an equal");
+    assertFalse(all.contains(chunk(most + 2)), "an equally urgent chunk evicts none");
   }
 
   @Test
-  void whatNobodyMayBeAbleToCopyIsNotUrgent() {
+  void aChunkWithoutAGoodSourceIsNotUrgent() {
     assertFalse(backlog.isUrgent());
     remember(1, 2, 0);
     assertFalse(backlog.isUrgent());

@@ -36,8 +36,8 @@ class RepairPolicyTest {
 
   private final Map<StoreId, Double> fullness = new HashMap<>();
   private final Map<StoreId, String> chunkservers = new HashMap<>();
-  private final Set<StoreId> doubted = new HashSet<>();
-  private final RepairPolicy.Servers world =
+  private final Set<StoreId> suspects = new HashSet<>();
+  private final RepairPolicy.Servers cluster =
       new RepairPolicy.Servers() {
         @Override
         public ServerState state(StoreId store) {
@@ -66,7 +66,7 @@ class RepairPolicyTest {
 
         @Override
         public boolean isSuspect(StoreId store, ChunkId chunk) {
-          return doubted.contains(store);
+          return suspects.contains(store);
         }
       };
 
@@ -74,7 +74,7 @@ class RepairPolicyTest {
     return new StoreId(new Id128(1, number));
   }
 
-  /** A chunk with this many replicas, of which these are valid. */
+  /** Returns a chunk with this many replicas, of which the listed ones are valid. */
   private static ChunkRow chunk(int replicas, Integer... valid) {
     return new ChunkRow(
         new ChunkId(1),
@@ -89,7 +89,7 @@ class RepairPolicyTest {
   }
 
   private ReplicaNeed need(ChunkRow row) {
-    return RepairPolicy.need(row, GOAL, MINIMUM, world);
+    return RepairPolicy.need(row, GOAL, MINIMUM, cluster);
   }
 
   private void server(int number, ServerState state) {
@@ -107,25 +107,25 @@ class RepairPolicyTest {
   }
 
   @Test
-  void withAllGoodNothingIsToDo() {
+  void aHealthyChunkNeedsNothing() {
     assertEquals(new ReplicaNeed.None(), need(chunk(3, 1, 2, 3)));
   }
 
   @Test
-  void aServerThatIsAwayForALittleIsWaitedFor() {
+  void waitsForABrieflyOfflineServer() {
     server(3, ServerState.OFFLINE);
     assertEquals(new ReplicaNeed.None(), need(chunk(3, 1, 2, 3)));
   }
 
   @Test
-  void withOneGoodReplicaLeftNobodyIsWaitedFor() {
+  void doesNotWaitWithOneHealthyReplicaLeft() {
     server(2, ServerState.OFFLINE);
     server(3, ServerState.OFFLINE);
     assertEquals(new ReplicaNeed.Copies(2, 1), need(chunk(3, 1, 2, 3)));
   }
 
   @Test
-  void whatWasLostIsMadeAnew() {
+  void replacesLostReplicas() {
     server(3, ServerState.LOST);
     assertEquals(new ReplicaNeed.Copies(1, 2), need(chunk(3, 1, 2, 3)));
     server(2, ServerState.LOST);
@@ -133,7 +133,7 @@ class RepairPolicyTest {
   }
 
   @Test
-  void whatIsOnItsWayIsWaitedFor() {
+  void waitsForACopyInProgress() {
     server(3, ServerState.LOST);
     assertEquals(new ReplicaNeed.None(), need(chunk(4, 1, 2, 3)));
     server(4, ServerState.LOST);
@@ -141,31 +141,31 @@ class RepairPolicyTest {
   }
 
   @Test
-  void fromNothingNothingIsCopied() {
+  void copiesNothingWithoutASource() {
     server(1, ServerState.LOST);
     server(2, ServerState.OFFLINE);
     assertEquals(new ReplicaNeed.None(), need(chunk(2, 1, 2)));
   }
 
   @Test
-  void whatIsLeftIsWhatCanBeCopiedAndMayBeWhole() {
+  void countsReadableReplicasThatAreNotSuspectAsSources() {
     server(2, ServerState.LOST);
     server(3, ServerState.DECOMMISSIONING);
     assertEquals(new ReplicaNeed.Copies(2, 2), need(chunk(3, 1, 2, 3)));
-    doubted.add(store(1));
+    suspects.add(store(1));
     assertEquals(new ReplicaNeed.Copies(2, 1), need(chunk(3, 1, 2, 3)));
-    doubted.add(store(3));
+    suspects.add(store(3));
     assertEquals(new ReplicaNeed.Copies(2, 0), need(chunk(3, 1, 2, 3)));
   }
 
   @Test
-  void theLostAreLetGoOfOnlyOnceThereAreEnoughGoodOnes() {
+  void removesALostReplicaOnceEnoughAreHealthy() {
     server(3, ServerState.LOST);
     assertEquals(new ReplicaNeed.Dismissal(store(3), GOAL), need(chunk(4, 1, 2, 3, 4)));
   }
 
   @Test
-  void aServerThatIsToBeEmptiedIsASourceAndThenGoes() {
+  void aDecommissioningServerIsASourceAndThenLosesItsReplica() {
     server(1, ServerState.DECOMMISSIONING);
     server(2, ServerState.LOST);
     server(3, ServerState.LOST);
@@ -176,7 +176,7 @@ class RepairPolicyTest {
   }
 
   @Test
-  void oneTooManyGoesFromARackThatHasAnother() {
+  void removesAnExcessReplicaFromARackWithTwo() {
     assertEquals(new ReplicaNeed.Dismissal(store(4), GOAL), need(chunk(4, 1, 2, 3, 4)));
     racks.put(store(1), "a");
     racks.put(store(2), "b");
@@ -212,10 +212,10 @@ class RepairPolicyTest {
   }
 
   @Test
-  void whatAServerHasYetToConfirmIsNotWaitedForWhileItIsAwayInMaintenance() {
+  void doesNotWaitForAnUnconfirmedReplicaThatIsOfflineForMaintenance() {
     server(2, ServerState.MAINTENANCE);
     server(3, ServerState.MAINTENANCE);
-    assertEquals(new ReplicaNeed.None(), need(chunk(3, 1)), "they are about to");
+    assertEquals(new ReplicaNeed.None(), need(chunk(3, 1)), "they are about to confirm");
     server(2, ServerState.MAINTENANCE_OFFLINE);
     server(3, ServerState.MAINTENANCE_OFFLINE);
     assertEquals(new ReplicaNeed.Copies(1, 1), need(chunk(3, 1)));
@@ -223,7 +223,7 @@ class RepairPolicyTest {
   }
 
   @Test
-  void aCopyGoesToAnotherRackThenToWhoHasLeastToDo() {
+  void prefersANewRackAndThenTheLeastBusyServer() {
     List<Target> targets =
         List.of(
             new Target(store(1), "a", 900 * MIB, 1000 * MIB, 0),
@@ -238,7 +238,7 @@ class RepairPolicyTest {
   }
 
   @Test
-  void aBusyServerIsNamedOnlyIfNoOtherCanTakeACopy() {
+  void choosesABusyServerOnlyAsALastResort() {
     List<Target> targets =
         List.of(
             new Target(store(1), "a", 900 * MIB, 1000 * MIB, 4),
@@ -248,7 +248,7 @@ class RepairPolicyTest {
   }
 
   @Test
-  void aServerThatWouldRefuseACopyForWantOfRoomIsNoTarget() {
+  void doesNotChooseAServerThatWouldRefuseForLackOfSpace() {
     long capacity = 1000 * 1024 * MIB;
     long chunk = 64 * MIB;
     for (long free = 0; free < capacity / 20; free += 7 * MIB) {
@@ -260,7 +260,7 @@ class RepairPolicyTest {
   }
 
   @Test
-  void aServerThatCannotHaveBeenHeardOfYetIsWaitedFor() {
+  void waitsForAServerInAnUnknownState() {
     server(2, ServerState.UNKNOWN);
     server(3, ServerState.UNKNOWN);
     assertEquals(new ReplicaNeed.None(), need(chunk(3, 1, 2, 3)));
@@ -272,29 +272,29 @@ class RepairPolicyTest {
   }
 
   @Test
-  void aChunkIsCrowdedIfTwoItShouldHaveShareARackAndAnotherOneHasNone() {
+  void aChunkIsCrowdedIfTwoReplicasShareARackAndAnotherHasNone() {
     racks.put(store(1), "a");
     racks.put(store(2), "b");
     racks.put(store(3), "a");
     racks.put(store(4), "c");
     Set<String> all = Set.of("a", "b", "c");
-    assertTrue(RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 3, all, world));
+    assertTrue(RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 3, all, cluster));
     assertFalse(
-        RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 3, Set.of("a", "b"), world),
+        RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 3, Set.of("a", "b"), cluster),
         "there is no other");
     assertFalse(
-        RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 2, all, world),
+        RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 2, all, cluster),
         "one of them is on its way out");
   }
 
   @Test
-  void aRackWithoutANameIsNone() {
+  void ignoresUnknownRacks() {
     racks.put(store(1), "a");
     racks.put(store(2), "b");
     racks.put(store(3), "a");
     List<StoreId> stores = List.of(store(1), store(2), store(3));
-    assertFalse(RepairPolicy.isCrowded(stores, 3, Set.of("a", "b", ""), world));
+    assertFalse(RepairPolicy.isCrowded(stores, 3, Set.of("a", "b", ""), cluster));
     List<StoreId> unknown = List.of(store(1), store(3), store(5), store(6));
-    assertFalse(RepairPolicy.isCrowded(unknown, 4, Set.of("a", "b", ""), world));
+    assertFalse(RepairPolicy.isCrowded(unknown, 4, Set.of("a", "b", ""), cluster));
   }
 }

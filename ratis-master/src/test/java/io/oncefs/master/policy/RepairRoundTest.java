@@ -21,15 +21,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Two servers and mostly no chunks: then a round is through at once. */
+/** Uses two servers and usually no chunks, so that a round completes in one step. */
 class RepairRoundTest {
   private final Fixture state = new Fixture();
   private final RepairRound round = new RepairRound(2);
 
-  /** A round while the second server serves but does not count, and has this duty. */
+  /**
+   * Runs a round in which the second server is readable but does not count, and has this admin
+   * state.
+   */
   private List<Command> round(AdminState adminState) {
     List<Command> commands =
-        state.look(rows -> round.step(view(rows, adminState), looked -> looked == 10));
+        state.read(rows -> round.step(view(rows, adminState), looked -> looked == 10));
     assertTrue(round.isComplete());
     return commands;
   }
@@ -50,7 +53,7 @@ class RepairRoundTest {
   }
 
   @Test
-  void onlyAServerThatIsBeingEmptiedIsSaidToBeEmpty() {
+  void marksOnlyADecommissioningServerAsDecommissioned() {
     assertEquals(
         List.of(new Command.AssignDuty(store(2), AdminState.LEFT, 0)), round(AdminState.LEAVING));
     assertFalse(round.isClean());
@@ -58,17 +61,17 @@ class RepairRoundTest {
     assertEquals(List.of(), round(AdminState.IN_SERVICE));
   }
 
-  private void aRoundIsUnderWayWhileTheSecondLeaves() {
+  private void startRoundWhileDecommissioning() {
     IntStream.rangeClosed(1, 3).forEach(each -> state.register(each, 1));
     state.openTail(state.create("/f"), null, candidate(1, 1), candidate(3, 1));
     assign(AdminState.LEAVING);
-    state.look(rows -> round.step(view(rows, AdminState.LEAVING), looked -> true));
+    state.read(rows -> round.step(view(rows, AdminState.LEAVING), looked -> true));
     assertFalse(round.isComplete());
   }
 
   @Test
-  void startsOfServersKeepNoneFromBeingSaidToBeEmpty() {
-    aRoundIsUnderWayWhileTheSecondLeaves();
+  void serverStartsDoNotDelayDecommissioning() {
+    startRoundWhileDecommissioning();
     state.register(3, 2);
     state.register(4, 1);
     assertEquals(
@@ -76,8 +79,8 @@ class RepairRoundTest {
   }
 
   @Test
-  void startsOfServersHideNoChangeOfADuty() {
-    aRoundIsUnderWayWhileTheSecondLeaves();
+  void serverStartsDoNotHideAChangeOfAdminState() {
+    startRoundWhileDecommissioning();
     state.register(1, 2);
     assign(AdminState.IN_SERVICE);
     state.register(3, 2);
@@ -85,10 +88,10 @@ class RepairRoundTest {
     assertEquals(List.of(), round(AdminState.LEAVING));
   }
 
-  /** It may have got a replica of what was looked at before. */
+  /** It may have received a replica of a chunk that the round had already scanned. */
   @Test
-  void whoWasInServiceDuringTheRoundIsNotSaidToBeEmptyAtItsEnd() {
-    aRoundIsUnderWayWhileTheSecondLeaves();
+  void aServerThatWasInServiceDuringTheRoundIsNotDecommissioned() {
+    startRoundWhileDecommissioning();
     assign(AdminState.IN_SERVICE);
     assign(AdminState.LEAVING);
     assertEquals(List.of(), round(AdminState.LEAVING));
@@ -102,7 +105,7 @@ class RepairRoundTest {
   }
 
   @Test
-  void aServerThatHasLeftAndRunsOnKeepsNoRoundGoing() {
+  void aRunningDecommissionedServerLeavesTheRoundClean() {
     assertEquals(List.of(), round(AdminState.LEFT));
     assertTrue(round.isClean(), "nothing can be there");
     assertEquals(List.of(), round(AdminState.FORGOTTEN));
@@ -110,8 +113,8 @@ class RepairRoundTest {
   }
 
   @Test
-  void whoIsToBeEmptiedFollowsFromTheDuties() {
-    assertEquals(Set.of(store(2)), state.look(rows -> view(rows, AdminState.LEAVING).leaving()));
-    assertEquals(Set.of(), state.look(rows -> view(rows, AdminState.LEFT).leaving()));
+  void listsTheDecommissioningServers() {
+    assertEquals(Set.of(store(2)), state.read(rows -> view(rows, AdminState.LEAVING).leaving()));
+    assertEquals(Set.of(), state.read(rows -> view(rows, AdminState.LEFT).leaving()));
   }
 }

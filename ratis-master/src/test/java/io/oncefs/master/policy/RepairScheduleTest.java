@@ -8,61 +8,63 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class RepairScheduleTest {
-  private static final boolean WELL = true;
+  private static final boolean CLEAN = true;
 
-  private final RepairSchedule pace = new RepairSchedule(0);
+  private final RepairSchedule schedule = new RepairSchedule(0);
 
   private static long seconds(long count) {
     return TimeUnit.SECONDS.toNanos(count);
   }
 
-  /** From when on it is under way again, asked each second; -1 if not within this time. */
-  private long begins(long from, long within, String grounds) {
+  /**
+   * Checks once a second, and returns the second in which the next round begins; -1 if none does.
+   */
+  private long nextStart(long from, long within, String inputs) {
     for (long second = from + 1; second <= from + within; second++) {
-      assertTrue(pace.isCheckDue(seconds(second)));
-      pace.beginIfDue(seconds(second), grounds);
-      if (pace.isRunning()) {
+      assertTrue(schedule.isCheckDue(seconds(second)));
+      schedule.beginIfDue(seconds(second), inputs);
+      if (schedule.isRunning()) {
         return second;
       }
-      assertFalse(pace.isCheckDue(seconds(second) + 1), "once a second is enough");
+      assertFalse(schedule.isCheckDue(seconds(second) + 1), "once a second is enough");
     }
     return -1;
   }
 
   @Test
-  void whatWasAmissIsLookedAtAgainSoon() {
-    assertTrue(pace.isRunning());
-    pace.end(seconds(100), !WELL);
-    assertFalse(pace.isCheckDue(seconds(100)));
-    assertEquals(101, begins(100, 9, "same"));
-    pace.end(seconds(200), !WELL);
-    assertEquals(201, begins(200, 9, "same"));
+  void aRoundWithAProblemIsRepeatedSoon() {
+    assertTrue(schedule.isRunning());
+    schedule.end(seconds(100), !CLEAN);
+    assertFalse(schedule.isCheckDue(seconds(100)));
+    assertEquals(101, nextStart(100, 9, "same"));
+    schedule.end(seconds(200), !CLEAN);
+    assertEquals(201, nextStart(200, 9, "same"));
   }
 
   @Test
-  void aRoundThatFoundNothingIsFollowedByNineTimesItsLengthOfRest() {
-    pace.end(seconds(100), WELL);
-    assertEquals(101, begins(100, 9, "same"), "what the first one rested on is not known");
-    pace.end(seconds(201), WELL);
-    assertEquals(201 + 900, begins(201, 2_000, "same"));
+  void pausesForNineTimesTheLengthOfACleanRound() {
+    schedule.end(seconds(100), CLEAN);
+    assertEquals(101, nextStart(100, 9, "same"), "the first round's inputs are unknown");
+    schedule.end(seconds(201), CLEAN);
+    assertEquals(201 + 900, nextStart(201, 2_000, "same"));
   }
 
   @Test
-  void whatChangedWhileItRestsOrDuringTheRoundEndsTheRest() {
-    pace.end(seconds(100), WELL);
-    assertEquals(101, begins(100, 9, "same"));
-    pace.end(seconds(201), WELL);
-    assertEquals(-1, begins(201, 50, "same"));
-    assertEquals(252, begins(251, 9, "another server"));
-    pace.end(seconds(352), WELL);
-    assertEquals(353, begins(352, 9, "another server, and one more during the round"));
+  void changedInputsEndThePause() {
+    schedule.end(seconds(100), CLEAN);
+    assertEquals(101, nextStart(100, 9, "same"));
+    schedule.end(seconds(201), CLEAN);
+    assertEquals(-1, nextStart(201, 50, "same"));
+    assertEquals(252, nextStart(251, 9, "another server"));
+    schedule.end(seconds(352), CLEAN);
+    assertEquals(353, nextStart(352, 9, "another server, and one more during the round"));
   }
 
   @Test
   void aShortRoundIsFollowedByTheNextAfterASecond() {
-    pace.end(0, WELL);
-    assertEquals(1, begins(0, 9, "same"));
-    pace.end(seconds(1), WELL);
-    assertEquals(2, begins(1, 9, "same"));
+    schedule.end(0, CLEAN);
+    assertEquals(1, nextStart(0, 9, "same"));
+    schedule.end(seconds(1), CLEAN);
+    assertEquals(2, nextStart(1, 9, "same"));
   }
 }

@@ -40,7 +40,7 @@ class TailPolicyTest {
   }
 
   @Test
-  void aTailWhosePrimaryHasStartedAgainIsSealed() {
+  void sealsATailWhosePrimaryHasRestarted() {
     generations.put(store(1), 2L);
     assertReason(SealReason.PRIMARY_RESTARTED, chunk(1, 2, 3));
     assertReason(SealReason.REPLICA_BROKEN, chunk(2, 1, 3));
@@ -58,7 +58,7 @@ class TailPolicyTest {
   }
 
   @Test
-  void aTailWhoseServersAreAllAwayWaitsForOneOfThem() {
+  void skipsATailWhoseServersAreAllOffline() {
     expired.addAll(List.of(store(1), store(2), store(3)));
     generations.put(store(1), 2L);
     adminStates.put(store(2), AdminState.LEAVING);
@@ -68,14 +68,14 @@ class TailPolicyTest {
   }
 
   @Test
-  void aTailWithTooFewReplicasIsSealedOnceServersEnoughAreThere() {
+  void sealsAnUnderReplicatedTailOnceEnoughServersExist() {
     assertReason(SealReason.UNDER_REPLICATED, chunk(1, 2));
     trusted = 2;
     assertEquals(List.of(), overdue(chunk(1, 2)));
   }
 
   @Test
-  void aTailOnAServerThatIsToBeEmptiedIsSealedIfThereIsRoomElsewhere() {
+  void sealsATailOnADecommissioningServerIfOthersCanTakeIt() {
     adminStates.put(store(2), AdminState.LEAVING);
     assertReason(SealReason.REQUESTED, chunk(1, 2, 3));
     trusted = 2;
@@ -83,7 +83,7 @@ class TailPolicyTest {
   }
 
   @Test
-  void aTailOnAServerInMaintenanceIsContentWithTheMinimumElsewhere() {
+  void sealsATailOnAServerInMaintenanceIfTheMinimumFitsElsewhere() {
     adminStates.put(store(2), AdminState.MAINTENANCE);
     trusted = 2;
     assertReason(SealReason.REQUESTED, chunk(1, 2, 3));
@@ -93,7 +93,7 @@ class TailPolicyTest {
   }
 
   @Test
-  void whatIsBrokenComesBeforeWhatIsToLeaveAndIsNamedOnce() {
+  void listsBrokenTailsBeforeThoseThatMustMoveAndEachOnce() {
     adminStates.put(store(2), AdminState.LEAVING);
     generations.put(store(1), 2L);
     List<ChunkRow> open = List.of(chunk(2, 3), chunk(1, 2, 3), chunk(2, 3));
@@ -105,7 +105,7 @@ class TailPolicyTest {
   }
 
   @Test
-  void oneRoundNamesOnlySoMany() {
+  void limitsTheNumberOfResults() {
     expired.add(store(1));
     List<ChunkRow> many = LongStream.range(0, 9).mapToObj(i -> chunk(1, 2, 3)).toList();
     assertEquals(4, policy().overdue(many, 4).size());

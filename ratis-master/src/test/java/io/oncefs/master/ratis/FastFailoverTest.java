@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Followers of m0, whose questions and answers take any time up to 20 ms. */
+/** Simulates the followers of m0. Each request and reply takes up to 20 ms. */
 class FastFailoverTest {
   private static final long TERM = 7;
   private static final long DELAY_NANOS_MAX = 20_000_000L;
@@ -32,32 +32,34 @@ class FastFailoverTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 9})
-  void oneStandsForWhomAMajorityCanVote(int size) {
+  void theCandidateCanWinAMajority(int size) {
     int split = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
       Quorum quorum = new Quorum(size, seed);
       quorum.followers.forEach(Follower::loseLeader);
       quorum.run();
-      assertFalse(quorum.stood.isEmpty(), "seed " + seed);
-      long heir = quorum.stood.get(0).lastIndex;
-      long noLonger = quorum.followers.stream().filter(each -> each.lastIndex <= heir).count();
-      assertTrue(noLonger > size / 2, "a majority can vote for it, seed " + seed);
-      split += quorum.stood.size() > 1 ? 1 : 0;
+      assertFalse(quorum.candidates.isEmpty(), "seed " + seed);
+      long candidateIndex = quorum.candidates.get(0).lastIndex;
+      long possibleVotes =
+          quorum.followers.stream().filter(each -> each.lastIndex <= candidateIndex).count();
+      assertTrue(possibleVotes > size / 2, "a majority can vote for it, seed " + seed);
+      split += quorum.candidates.size() > 1 ? 1 : 0;
     }
-    // Of more than three, two majorities may have different heirs at the same moment.
+    // With more than three masters, two majorities may choose different candidates at the same
+    // time.
     assertTrue(split <= (size == 3 ? 0 : SEEDS / 10), split + " elections with two candidates");
   }
 
   @Test
-  void oneThatIsCutOffAloneDeposesNobodyAndStopsAsking() {
+  void aPartitionedFollowerDeposesNoLeaderAndStopsPolling() {
     for (int seed = 0; seed < SEEDS; seed++) {
       Quorum quorum = new Quorum(3, seed);
       Follower alone = quorum.followers.get(seed % 2);
       alone.loseLeader();
-      quorum.followers.get(1 - seed % 2).succession.suspect();
+      quorum.followers.get(1 - seed % 2).failover.suspect();
       quorum.run();
-      assertEquals(List.of(), quorum.stood);
-      assertFalse(alone.succession.peerStatus(TERM).isOrphaned(), "it would be a witness for ever");
+      assertEquals(List.of(), quorum.candidates);
+      assertFalse(alone.failover.peerStatus(TERM).isOrphaned(), "it must not stay an orphan");
     }
   }
 
@@ -65,39 +67,39 @@ class FastFailoverTest {
   void aLeaderThatIsSilentIsLeftToTheTimeouts() {
     Quorum quorum = new Quorum(3, 1);
     for (Follower each : quorum.followers) {
-      each.ofLeader = PeerCalls.Failure.NO_ANSWER;
-      each.succession.suspect();
+      each.leaderFailure = PeerCalls.Failure.NO_ANSWER;
+      each.failover.suspect();
     }
     quorum.run();
-    assertEquals(List.of(), quorum.stood);
+    assertEquals(List.of(), quorum.candidates);
   }
 
   @Test
   void aLeaderThatAnswersIsAskedOnce() {
     Quorum quorum = new Quorum(3, 1);
-    quorum.followers.get(0).succession.suspect();
+    quorum.followers.get(0).failover.suspect();
     quorum.run();
-    assertEquals(2, quorum.questions);
+    assertEquals(2, quorum.requests);
   }
 
   @Test
-  void aLeaderThatEndsWhileItsAnswerIsOnTheWayIsMissed() {
+  void detectsALeaderThatExitsWhileItsReplyIsInFlight() {
     for (int seed = 0; seed < SEEDS; seed++) {
       Quorum quorum = new Quorum(3, seed);
-      quorum.followers.forEach(each -> each.succession.suspect());
+      quorum.followers.forEach(each -> each.failover.suspect());
       quorum.followers.forEach(Follower::loseLeader);
       quorum.run();
-      assertEquals(1, quorum.stood.size(), "seed " + seed);
+      assertEquals(1, quorum.candidates.size(), "seed " + seed);
     }
   }
 
   private static final class Quorum {
     final List<Follower> followers = new ArrayList<>();
-    final List<Follower> stood = new ArrayList<>();
+    final List<Follower> candidates = new ArrayList<>();
     final List<RaftPeer> peers;
     final SimScheduler scheduler;
     final SplittableRandom random;
-    int questions;
+    int requests;
 
     Quorum(int size, long seed) {
       scheduler = new SimScheduler(seed);
@@ -113,10 +115,10 @@ class FastFailoverTest {
       scheduler.after(random.nextLong(DELAY_NANOS_MAX), event);
     }
 
-    /** Until nothing is left to happen. */
+    /** Runs until no event is left. */
     void run() {
       while (scheduler.step()) {
-        assertTrue(questions < 100_000, "they ask without end");
+        assertTrue(requests < 100_000, "polling does not stop");
       }
     }
   }
@@ -124,27 +126,27 @@ class FastFailoverTest {
   private static final class Follower implements FastFailover.LocalNode, PeerCalls {
     final Quorum quorum;
     final RaftPeer self;
-    final FastFailover succession;
+    final FastFailover failover;
     final long lastIndex;
     long term = TERM;
 
-    /** Null while the leader answers it. */
-    @Nullable Failure ofLeader;
+    /** How calls to the leader fail; null while the leader replies. */
+    @Nullable Failure leaderFailure;
 
     Follower(Quorum quorum, RaftPeer self) {
       this.quorum = quorum;
       this.self = self;
       lastIndex = quorum.random.nextInt(3);
       SimHost host = new SimHost(quorum.scheduler, new FailOnFault());
-      succession = new FastFailover(this, host.clock(), host.newLoop("log"), Duration.ofSeconds(1));
-      succession.attach(this);
+      failover = new FastFailover(this, host.clock(), host.newLoop("log"), Duration.ofSeconds(1));
+      failover.attach(this);
     }
 
     void loseLeader() {
       quorum.soon(
           () -> {
-            ofLeader = Failure.UNREACHABLE;
-            succession.suspect();
+            leaderFailure = Failure.UNREACHABLE;
+            failover.suspect();
           });
     }
 
@@ -159,7 +161,7 @@ class FastFailoverTest {
     @Override
     public void startElection(Following following) {
       if (term == following.term()) {
-        quorum.stood.add(this);
+        quorum.candidates.add(this);
         term++;
         quorum.followers.forEach(each -> quorum.soon(() -> each.term = TERM + 1));
       }
@@ -167,22 +169,23 @@ class FastFailoverTest {
 
     @Override
     public void ask(
-        NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Failure> silence) {
-      quorum.questions++;
+        NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Failure> onFailure) {
+      quorum.requests++;
       int number = Integer.parseInt(node.value().substring(1));
       quorum.soon(
           () -> {
-            Failure why = number == 0 ? ofLeader : null;
-            PeerStatus said =
+            Failure failure = number == 0 ? leaderFailure : null;
+            PeerStatus status =
                 number == 0
                     ? PeerStatus.ofTerm(TERM)
                     : quorum.followers.get(number - 1).peerStatus();
-            quorum.soon(why == null ? () -> answer.accept(said) : () -> silence.accept(why));
+            quorum.soon(
+                failure == null ? () -> answer.accept(status) : () -> onFailure.accept(failure));
           });
     }
 
     PeerStatus peerStatus() {
-      return succession.peerStatus(term);
+      return failover.peerStatus(term);
     }
   }
 }

@@ -3,26 +3,26 @@ package io.oncefs.master.ratis;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
-/** A node that is started from now on writes nothing to its log until it may go on. */
+/** Blocks the log writer of a node that starts afterwards, until it is released. */
 public final class HeldLog implements AutoCloseable {
   private static final String WRITER_BEGINS = "SegmentedRaftLogWorker.runWorker";
 
-  private final CompletableFuture<Boolean> goesOn = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
   public HeldLog(TestNode node) {
     CodeInjectionForTesting.put(
         WRITER_BEGINS,
         (self, other, arguments) ->
-            String.valueOf(self).equals(node.member.id().value()) && goesOn.join());
+            String.valueOf(self).equals(node.member.id().value()) && released.join());
   }
 
-  public void goOn() {
-    goesOn.complete(true);
+  public void release() {
+    released.complete(true);
   }
 
   @Override
   public void close() {
-    goOn();
+    release();
     CodeInjectionForTesting.remove(WRITER_BEGINS);
   }
 }

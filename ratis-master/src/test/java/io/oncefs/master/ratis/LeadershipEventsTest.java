@@ -14,7 +14,7 @@ class LeadershipEventsTest {
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
   private final LeadershipEvents events = new LeadershipEvents(host.newLoop("leadership"));
-  private final List<String> heard = new ArrayList<>();
+  private final List<String> received = new ArrayList<>();
   private boolean leads = true;
 
   private void listen() {
@@ -22,12 +22,12 @@ class LeadershipEventsTest {
         new LeadershipListener() {
           @Override
           public void becameReadyLeader(long term) {
-            heard.add("leads " + term);
+            received.add("leads " + term);
           }
 
           @Override
           public void lostLeadership(long term) {
-            heard.add("lost " + term);
+            received.add("lost " + term);
           }
         });
   }
@@ -37,22 +37,22 @@ class LeadershipEventsTest {
   }
 
   @Test
-  void whoeverListensHearsWhatIsSoAndWhatComes() {
+  void aNewListenerGetsTheCurrentStateAndLaterChanges() {
     events.ready(3, () -> leads);
     listen();
     events.lost();
     settle();
-    assertEquals(List.of("leads 3", "lost 3"), heard);
+    assertEquals(List.of("leads 3", "lost 3"), received);
   }
 
-  /** Ratis tells of both on threads of their own. */
+  /** Ratis reports the two events on different threads. */
   @Test
-  void aLossThatIsToldFirstIsNotForgotten() {
+  void aLossReportedBeforeReadinessIsNotForgotten() {
     listen();
     leads = false;
     events.lost();
     events.ready(3, () -> leads);
     settle();
-    assertEquals(List.of(), heard);
+    assertEquals(List.of(), received);
   }
 }

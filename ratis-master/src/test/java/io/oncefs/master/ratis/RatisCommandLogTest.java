@@ -37,7 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three healthy nodes, which all tests share: each looks at what it has added itself. */
+/**
+ * Runs three healthy nodes that all tests share. Each test checks only the commands that it adds.
+ */
 @Timeout(60)
 class RatisCommandLogTest {
   @TempDir private static Path directory;
@@ -58,8 +60,8 @@ class RatisCommandLogTest {
     quorum.nodes().forEach(node -> assertEquals(List.of(), node.faults));
   }
 
-  /** What every node holds, after they have come to agree. */
-  private static List<String> held() throws Exception {
+  /** Returns the commands that every node holds, once they agree. */
+  private static List<String> agreedCommands() throws Exception {
     TestNode leader = quorum.leader();
     leader.log().linearize().get(20, TimeUnit.SECONDS);
     List<String> commands = leader.commands();
@@ -68,7 +70,7 @@ class RatisCommandLogTest {
   }
 
   @Test
-  void whoReachesThePortOfAMasterCannotAdministerIt() throws Exception {
+  void theRaftPortRefusesAdminClients() throws Exception {
     TestNode node = quorum.leader();
     RaftPeer peer =
         RaftPeer.newBuilder()
@@ -89,8 +91,8 @@ class RatisCommandLogTest {
   }
 
   @Test
-  void whatIsSubmittedIsAppliedInOneOrderEverywhere() throws Exception {
-    List<String> commands = held();
+  void allNodesApplyCommandsInTheSameOrder() throws Exception {
+    List<String> commands = agreedCommands();
     int first = commands.size();
     TestNode leader = quorum.leader();
     List<CompletableFuture<String>> answers = new ArrayList<>();
@@ -106,7 +108,7 @@ class RatisCommandLogTest {
 
   @Test
   void afterALinearizeEveryNodeHasWhatWasAcknowledgedBefore() throws Exception {
-    List<String> acknowledged = held();
+    List<String> acknowledged = agreedCommands();
     for (int i = 0; i < 30; i++) {
       quorum.submit("v" + i);
       acknowledged.add("v" + i);
@@ -118,7 +120,7 @@ class RatisCommandLogTest {
 
   @Test
   void aFollowerNamesTheLeaderAndLogsNothing() throws Exception {
-    List<String> commands = held();
+    List<String> commands = agreedCommands();
     NodeId leader = quorum.leader().member.id();
     for (TestNode follower : quorum.followers()) {
       NotLeader refused = assertInstanceOf(NotLeader.class, failureOf(follower.submit("x")));
@@ -130,58 +132,61 @@ class RatisCommandLogTest {
   }
 
   @Test
-  void leadershipMovesWhereItIsAsked() throws Exception {
+  void transfersLeadershipOnRequest() throws Exception {
     TestNode first = quorum.leader();
     TestNode second = quorum.followers().get(0);
-    List<String> told = new CopyOnWriteArrayList<>();
-    first.log().listen(recordIn(told));
-    until(() -> told.size() == 1);
+    List<String> events = new CopyOnWriteArrayList<>();
+    first.log().listen(recordIn(events));
+    until(() -> events.size() == 1);
     first.log().transferLeadership(second.member.id()).get(20, TimeUnit.SECONDS);
     until(() -> second.log().isReadyLeader());
-    until(() -> told.size() == 2);
-    long term = Long.parseLong(told.get(0).substring("ready ".length()));
-    assertEquals(List.of("ready " + term, "lost " + term), told);
+    until(() -> events.size() == 2);
+    long term = Long.parseLong(events.get(0).substring("ready ".length()));
+    assertEquals(List.of("ready " + term, "lost " + term), events);
     assertInstanceOf(
         NotLeader.class, failureOf(first.log().transferLeadership(second.member.id())));
 
     second.log().stepDown().get(20, TimeUnit.SECONDS);
-    List<String> commands = held();
+    List<String> commands = agreedCommands();
     quorum.submit("still works");
     commands.add("still works");
     quorum.untilAllHold(commands);
   }
 
-  private static LeadershipListener recordIn(List<String> told) {
+  private static LeadershipListener recordIn(List<String> events) {
     return new LeadershipListener() {
       @Override
       public void becameReadyLeader(long term) {
-        told.add("ready " + term);
+        events.add("ready " + term);
       }
 
       @Override
       public void lostLeadership(long term) {
-        told.add("lost " + term);
+        events.add("lost " + term);
       }
     };
   }
 
   @Test
-  void theStatusSaysWhoIsWhoAndHowFar() throws Exception {
-    held();
+  void theStatusReportsRolesAndProgress() throws Exception {
+    agreedCommands();
     TestNode leader = quorum.leader();
-    LogStatus of = leader.status();
-    assertEquals(Role.LEADER, of.role());
-    assertTrue(of.leaderReady());
-    assertEquals(LogStatus.Lifecycle.RUNNING, of.lifecycle());
-    assertEquals(leader.member.id(), of.leader());
-    assertEquals(leader.member.address(), of.address());
-    assertEquals(leader.position().index(), of.log().appliedIndex());
-    assertEquals(0, of.log().applyLag());
-    assertEquals(-1, of.log().snapshotIndex());
-    assertEquals(3, of.voters());
-    assertEquals(2, of.votersRequired());
+    LogStatus leaderStatus = leader.status();
+    assertEquals(Role.LEADER, leaderStatus.role());
+    assertTrue(leaderStatus.leaderReady());
+    assertEquals(LogStatus.Lifecycle.RUNNING, leaderStatus.lifecycle());
+    assertEquals(leader.member.id(), leaderStatus.leader());
+    assertEquals(leader.member.address(), leaderStatus.address());
+    assertEquals(leader.position().index(), leaderStatus.log().appliedIndex());
+    assertEquals(0, leaderStatus.log().applyLag());
+    assertEquals(-1, leaderStatus.log().snapshotIndex());
+    assertEquals(3, leaderStatus.voters());
+    assertEquals(2, leaderStatus.votersRequired());
     until(() -> Integer.valueOf(3).equals(leader.status().votersResponsive()));
-    until(() -> leader.status().peers().stream().allMatch(p -> isUpTo(p, of.log().lastIndex())));
+    until(
+        () ->
+            leader.status().peers().stream()
+                .allMatch(p -> isUpTo(p, leaderStatus.log().lastIndex())));
     for (TestNode follower : quorum.followers()) {
       LogStatus status = follower.status();
       assertEquals(Role.FOLLOWER, status.role());
@@ -189,9 +194,9 @@ class RatisCommandLogTest {
       assertNull(status.votersResponsive());
       assertEquals(2, status.peers().size());
       assertTrue(status.peers().stream().allMatch(p -> p.matchIndex() == null));
-      var known = status.peers().stream().filter(p -> p.role() == Role.LEADER).toList();
-      assertEquals(leader.member.id(), known.get(0).id());
-      assertEquals(true, known.get(0).healthy());
+      var leaders = status.peers().stream().filter(p -> p.role() == Role.LEADER).toList();
+      assertEquals(leader.member.id(), leaders.get(0).id());
+      assertEquals(true, leaders.get(0).healthy());
     }
   }
 
@@ -202,8 +207,8 @@ class RatisCommandLogTest {
   }
 
   @Test
-  void whoIsAnsweredMayCallAgainAtOnce() throws Exception {
-    List<String> commands = held();
+  void aCallbackMayCallTheLogAgain() throws Exception {
+    List<String> commands = agreedCommands();
     TestNode leader = quorum.leader();
     var chain =
         leader

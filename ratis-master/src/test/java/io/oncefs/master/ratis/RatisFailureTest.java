@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens when nodes end, come back, lag, or are given something they cannot apply. */
+/** Tests nodes that stop, restart, lag, or get a command that they cannot apply. */
 @Timeout(60)
 @Tag("long")
 class RatisFailureTest {
@@ -42,7 +42,7 @@ class RatisFailureTest {
   }
 
   @Test
-  void aLeaderThatWasCutOffAnswersNoReadFromWhatItKnew() throws Exception {
+  void aPartitionedLeaderServesNoRead() throws Exception {
     RaftTiming slow =
         new RaftTiming(Duration.ofMillis(1200), Duration.ofMillis(3000), Duration.ofSeconds(2));
     try (TestQuorum quorum = TestQuorum.start(3, directory, config -> config.withTiming(slow))) {
@@ -179,7 +179,7 @@ class RatisFailureTest {
   }
 
   @Test
-  void aNodeThatMissedWhatWasPurgedGetsASnapshotAndCatchesUp() throws Exception {
+  void aNodeBehindThePurgedLogCatchesUpFromASnapshot() throws Exception {
     RaftSizes smallFiles = new RaftSizes(1 << 16, 1 << 14, 1 << 20, 256, 1 << 20);
     UnaryOperator<RatisConfig> purging =
         config -> config.withSnapshots(new SnapshotPolicy(40, 10)).withSizes(smallFiles);
@@ -190,7 +190,7 @@ class RatisFailureTest {
       String filler = "x".repeat(500);
       for (int i = 0; i < 200; i++) {
         commands.add(i + filler);
-        // One after the other: together they would be few entries, and no reason to purge any.
+        // Submit one at a time. Batched commands would make too few entries for a purge.
         quorum.submit(i + filler);
       }
       until(() -> quorum.running().allMatch(node -> node.status().log().snapshotIndex() > 120));
@@ -213,7 +213,7 @@ class RatisFailureTest {
   }
 
   @Test
-  void aSnapshotCanBeAskedForAndCarriesANodeWhoseTablesAreGone() throws Exception {
+  void aRequestedSnapshotRestoresLostTables() throws Exception {
     try (TestQuorum quorum = three()) {
       for (int i = 0; i < 10; i++) {
         quorum.submit("a" + i);
@@ -242,7 +242,8 @@ class RatisFailureTest {
       TestNode leader = quorum.leader();
       var poisoned = leader.submit("poison");
       assertInstanceOf(SubmitOutcomeUnknown.class, failureOf(poisoned));
-      // One fails after the other, the last one only if it has heard that the entry is committed.
+      // The nodes fail one after another, and the last only if it learns that the entry is
+      // committed.
       until(() -> quorum.nodes().stream().filter(node -> node.faults.size() == 1).count() >= 2);
       assertTrue(leader.faults.get(0).contains("cannot apply"), leader.faults::toString);
       assertEquals(LogStatus.Lifecycle.FAILED, leader.status().lifecycle());

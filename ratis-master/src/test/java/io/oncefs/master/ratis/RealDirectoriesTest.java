@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Masters on mount points, relative paths and symbolic links. */
+/** Tests masters on mount points, relative paths and symbolic links. */
 class RealDirectoriesTest {
   private static final MasterQuorum QUORUM = MasterQuorum.of(TestQuorum.CLUSTER, List.of("a:9641"));
   private static final Member SELF = QUORUM.members().get(0);

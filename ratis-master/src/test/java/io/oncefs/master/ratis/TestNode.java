@@ -35,8 +35,8 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node whose commands are texts: each is stored under the next number, which is the answer.
- * {@code poison} cannot be applied.
+ * Runs a node whose commands are strings. Each is stored under the next number, which is its
+ * result. The command {@code poison} cannot be applied.
  */
 public final class TestNode implements AutoCloseable {
   private static final Codec<String> TEXT =
@@ -61,13 +61,13 @@ public final class TestNode implements AutoCloseable {
   private final Path directory;
   private final Host host = new RealHost((what, cause) -> faults.add(what + ": " + cause));
   ConnectionLimit connections = ConnectionLimit.none(host.clock());
-  private final PeerCalls others;
+  private final PeerCalls peerCalls;
   private @Nullable TableStore tables;
   private volatile @Nullable RatisCommandLog log;
   private volatile boolean silent;
 
-  public TestNode(RatisConfig config, Path directory, PeerCalls others) {
-    this.others = others;
+  public TestNode(RatisConfig config, Path directory, PeerCalls peerCalls) {
+    this.peerCalls = peerCalls;
     this.config = config;
     this.member = config.self();
     this.directory = directory;
@@ -90,7 +90,7 @@ public final class TestNode implements AutoCloseable {
     return MasterStorage.format(directory, config.quorum(), member, storage);
   }
 
-  /** One with the same address and an empty directory, formatted to take this one's place. */
+  /** Returns a replacement for this node, at the same address, and formats its empty directory. */
   public TestNode successor(Path empty) throws IOException {
     Id128 storage = host.entropy().nextId();
     MasterIdentity identity =
@@ -106,7 +106,7 @@ public final class TestNode implements AutoCloseable {
             config.snapshots(),
             config.sizes()),
         empty,
-        others);
+        peerCalls);
   }
 
   public Path raftGroup() {
@@ -125,7 +125,7 @@ public final class TestNode implements AutoCloseable {
               storage,
               opened,
               applier(opened, applied::incrementAndGet),
-              others,
+              peerCalls,
               connections,
               host);
     } catch (IOException e) {
@@ -135,7 +135,7 @@ public final class TestNode implements AutoCloseable {
     }
   }
 
-  /** Stores texts; says of each when it did. */
+  /** Returns an applier that stores each command, and then runs the callback. */
   public static CommandApplier applier(TableStore store, Runnable onApplied) {
     Table<Long, String> commands = store.table(COMMANDS);
     return (position, command) -> {
@@ -154,11 +154,11 @@ public final class TestNode implements AutoCloseable {
     };
   }
 
-  /** As the node's own service would answer; nothing if it does not run. */
-  void ask(Consumer<PeerStatus> answer, Consumer<Failure> silence) {
+  /** Reports this node's status as its service would, or a failure if it is not running. */
+  void ask(Consumer<PeerStatus> answer, Consumer<Failure> onFailure) {
     RatisCommandLog running = log;
     if (running == null || silent) {
-      silence.accept(Failure.UNREACHABLE);
+      onFailure.accept(Failure.UNREACHABLE);
     } else {
       answer.accept(running.peerStatus());
     }

@@ -28,30 +28,30 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Nodes on loopback in this process, with timing for tests. */
+/** Runs a Raft group on loopback in this process, with timeouts for tests. */
 public final class TestQuorum implements AutoCloseable {
   public static final ClusterId CLUSTER = new ClusterId(new Id128(0xC1, 0x57E4));
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** So many leaders are asked for one command. */
+  /** The most leaders that one command is submitted to. */
   private static final int TERMS_MAX = 3;
 
-  /** For a node that is alone. */
-  public static final PeerCalls NOBODY =
-      (node, address, answer, silence) -> silence.accept(Failure.NO_ANSWER);
+  /** The peer calls of a node without peers. */
+  public static final PeerCalls NO_PEERS =
+      (node, address, answer, onFailure) -> onFailure.accept(Failure.NO_ANSWER);
 
   private static final RaftTiming TIMING =
       new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofSeconds(2));
 
-  /** For a node that is not to stand while a test runs. */
-  public static final RaftTiming PATIENT =
+  /** The timeouts of a node that must not start an election during a test. */
+  public static final RaftTiming NO_ELECTIONS =
       new RaftTiming(Duration.ofMinutes(2), Duration.ofMinutes(3), Duration.ofSeconds(30));
 
   private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 
   /**
-   * Formats and starts so many nodes below the directory, and waits until each has an entry: the
-   * vote of one that has none does not count.
+   * Formats and starts this many nodes in the directory. Waits until each has an entry, because the
+   * vote of a node without one does not count.
    */
   public static TestQuorum start(int size, Path directory, UnaryOperator<RatisConfig> change)
       throws IOException {
@@ -93,11 +93,11 @@ public final class TestQuorum implements AutoCloseable {
   }
 
   private void ask(
-      NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Failure> silence) {
-    Optional<TestNode> asked =
+      NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Failure> onFailure) {
+    Optional<TestNode> target =
         nodes.stream().filter(each -> each.member.id().equals(node)).findFirst();
-    asked.ifPresentOrElse(
-        each -> each.ask(answer, silence), () -> silence.accept(Failure.NO_ANSWER));
+    target.ifPresentOrElse(
+        each -> each.ask(answer, onFailure), () -> onFailure.accept(Failure.NO_ANSWER));
   }
 
   public static List<String> freeAddresses(int count) throws IOException {
@@ -108,8 +108,8 @@ public final class TestQuorum implements AutoCloseable {
     return addresses;
   }
 
-  /** The one takes the other's place in what {@link #nodes} lists and {@link #stop} ends. */
-  public void put(TestNode successor, TestNode former) {
+  /** Replaces a node in the list that {@link #nodes} returns and {@link #stop} closes. */
+  public void replace(TestNode successor, TestNode former) {
     nodes.set(nodes.indexOf(former), successor);
   }
 
@@ -135,7 +135,7 @@ public final class TestQuorum implements AutoCloseable {
     }
   }
 
-  /** Nodes that run and do not lead, once they know who does. */
+  /** Returns the running followers, once they know the leader. */
   public List<TestNode> followers() {
     NodeId leader = leader().member.id();
     List<TestNode> followers = running().filter(node -> !node.member.id().equals(leader)).toList();
@@ -144,22 +144,22 @@ public final class TestQuorum implements AutoCloseable {
   }
 
   /**
-   * Submits a command that is new through whoever leads, until it is applied. A leader may end its
-   * term at any time; the next one that is ready has applied all that is left of it.
+   * Submits a unique command through the current leader, and retries until it is applied. After a
+   * change of leader, the new one's tables show whether the earlier attempt took effect.
    */
   public void submit(String command) throws Exception {
     for (int terms = 1; ; terms++) {
-      TestNode asked = leader();
-      long term = asked.division().getInfo().getCurrentTerm();
+      TestNode target = leader();
+      long term = target.division().getInfo().getCurrentTerm();
       try {
-        asked.submit(command).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        target.submit(command).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (ExecutionException failed) {
-        if (terms == TERMS_MAX || !asked.faults.isEmpty()) {
+        if (terms == TERMS_MAX || !target.faults.isEmpty()) {
           throw failed;
         }
         await("a later term after " + failed)
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> leader().status().term() > term);
         if (leader().commands().contains(command)) {
           return;
@@ -174,7 +174,7 @@ public final class TestQuorum implements AutoCloseable {
 
   public static Throwable failureOf(CompletableFuture<?> future) {
     return assertThrows(
-            ExecutionException.class, () -> future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
+            ExecutionException.class, () -> future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
         .getCause();
   }
 
@@ -182,12 +182,12 @@ public final class TestQuorum implements AutoCloseable {
     if (condition.getAsBoolean()) {
       return;
     }
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(condition::getAsBoolean);
+    await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(condition::getAsBoolean);
   }
 
-  /** Kills them at the same time. */
-  public CompletableFuture<Void> killAll(List<TestNode> condemned) {
-    return all(condemned, TestNode::kill);
+  /** Kills the nodes concurrently. */
+  public CompletableFuture<Void> killAll(List<TestNode> victims) {
+    return all(victims, TestNode::kill);
   }
 
   private static CompletableFuture<Void> all(List<TestNode> nodes, Consumer<TestNode> action) {
@@ -197,7 +197,7 @@ public final class TestQuorum implements AutoCloseable {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Closes them all; they may be started again. */
+  /** Closes all nodes. They can be started again. */
   public void stop() {
     all(nodes, TestNode::close).join();
   }

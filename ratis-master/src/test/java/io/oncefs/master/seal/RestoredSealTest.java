@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A chunk that came back with a backup, open on stores 1 to 3; store 4 may have it as well. */
+/** Seals a restored chunk that is open on stores 1 to 3. Store 4 may have a replica too. */
 class RestoredSealTest {
   private static final SearchResult NOTHING = new SearchResult(List.of(), List.of(), List.of());
 
@@ -25,7 +25,7 @@ class RestoredSealTest {
   private final List<SealEffect> effects = new ArrayList<>();
 
   @Test
-  void whatMostHoldNeedsNoSearch() {
+  void needsNoSearchIfNoReplicaIsEmpty() {
     answer(1, 7, false);
     answer(2, 7, false);
     answer(3, 7, false);
@@ -33,8 +33,8 @@ class RestoredSealTest {
   }
 
   @Test
-  void whoHasNothingMayHaveLetGoOfIt() {
-    allHaveNothing();
+  void searchesBeforeSealingEmptyReplicasAtZero() {
+    allReplyEmpty();
     assertEquals(List.of(new SealEffect.Search()), effects);
     searched(new SearchResult(List.of(), List.of(store(4)), List.of()));
     assertEquals(List.of(new SealEffect.Search()), effects, "one was not asked");
@@ -43,8 +43,8 @@ class RestoredSealTest {
   }
 
   @Test
-  void aReplicaThatIsFoundIsAskedAndDecides() {
-    allHaveNothing();
+  void fencesAFoundReplicaAndUsesItsPosition() {
+    allReplyEmpty();
     searched(new SearchResult(List.of(replica(4)), List.of(), List.of()));
     assertEquals(new SealEffect.Fence(store(4), 0), effects.get(effects.size() - 1));
     answer(4, 7, true);
@@ -52,7 +52,7 @@ class RestoredSealTest {
   }
 
   @Test
-  void aCopyThatWasBeingMadeShowsThatThereIsMore() {
+  void waitsForAStoreWithACopyInProgress() {
     answer(1, 0, false);
     answer(2, 0, false);
     effects.addAll(coordinator.unreachable(store(3), 0));
@@ -62,7 +62,7 @@ class RestoredSealTest {
   }
 
   @Test
-  void theOnlyOneThatHasSomethingIsNotOutvotedByThoseThatHaveNothing() {
+  void emptyReplicasDoNotOutvoteOneWithData() {
     answer(1, 7, false);
     answer(2, 0, false);
     answer(3, 0, false);
@@ -72,7 +72,7 @@ class RestoredSealTest {
   }
 
   @Test
-  void aSilentServerIsWaitedForOnlyWhereSomebodyHasNothing() {
+  void ignoresSilentServersIfNoReplicaIsEmpty() {
     SearchResult silent = new SearchResult(List.of(), List.of(), List.of(store(2), store(3)));
     answer(1, 7, false);
     effects.addAll(coordinator.wake(Set.of(store(2), store(3)), 0));
@@ -81,13 +81,13 @@ class RestoredSealTest {
   }
 
   @Test
-  void aSilentServerMayHaveWhatTheOthersHaveLetGoOf() {
-    allHaveNothing();
+  void waitsForASilentServerIfAReplicaIsEmpty() {
+    allReplyEmpty();
     searched(new SearchResult(List.of(), List.of(), List.of(store(4))));
     assertProposals(List.of());
   }
 
-  private void allHaveNothing() {
+  private void allReplyEmpty() {
     answer(1, 0, false);
     answer(2, 0, false);
     effects.clear();

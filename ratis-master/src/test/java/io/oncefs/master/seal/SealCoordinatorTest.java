@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each rule of a seal, with replicas 1, 2 and 3 opened under generation 5. */
+/** Tests each rule of a seal, with replicas 1, 2 and 3 opened in generation 5. */
 class SealCoordinatorTest {
   private static final long AFTER_GRACE = SealCoordinator.GRACE_NANOS + 1;
 
@@ -66,7 +66,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void whoAnswersWithinTheGraceCounts() {
+  void aReplyWithinTheGracePeriodCounts() {
     answer(1, 7, 7);
     answer(2, 8, 7);
     answer(3, 8, 7);
@@ -74,7 +74,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void aMajorityDoesNotWaitForOneThatNobodyListensFor() {
+  void aMajorityDoesNotWaitForAnUnreachableReplica() {
     unreachable(3);
     answer(1, 7, 7);
     assertNothingProposed();
@@ -83,7 +83,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void aMajorityThatWaitsStopsWhenNobodyListensForTheThird() {
+  void theGracePeriodEndsWhenTheThirdReplicaIsUnreachable() {
     answer(1, 7, 7);
     answer(2, 7, 7);
     assertNothingProposed();
@@ -92,7 +92,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void thatNobodyListensIsNoAnswer() {
+  void anUnreachableReplicaHasNotReplied() {
     unreachable(2);
     unreachable(3);
     answer(1, 7, 7);
@@ -102,7 +102,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void thatNobodyListensIsNoExpiredLease() {
+  void anUnreachableReplicaIsNotExpired() {
     unreachable(3);
     answer(1, 7, 7);
     wake(AFTER_GRACE, 2);
@@ -112,7 +112,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void whoWasUnreachableAndIsThereAgainIsWaitedFor() {
+  void waitsForAReplicaThatIsReachableAgain() {
     unreachable(3);
     effects.addAll(coordinator.unanswered(store(3)));
     answer(1, 7, 7);
@@ -158,7 +158,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void aGenerationThatWentBackKnowsNothing() {
+  void ignoresAReplyFromAnOlderGeneration() {
     effects.addAll(
         coordinator.fenced(store(1), new Fenced(store(1), new Generation(4), false, at(2), 0), 0));
     assertAlarm("restored from an older copy");
@@ -168,7 +168,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void aServerThatHasStartedAgainSinceIsTrusted() {
+  void trustsAReplyFromARestartedServer() {
     effects.addAll(
         coordinator.fenced(store(1), new Fenced(store(1), new Generation(6), false, at(7), 0), 0));
     answer(2, 7, 7);
@@ -186,7 +186,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void whoLostDataIsNoPartOfTheMajority() {
+  void aReplicaThatLostDataIsNotPartOfTheMajority() {
     answer(1, 9, 9);
     answer(2, 3, 3);
     wake(AFTER_GRACE);
@@ -197,7 +197,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void whatASealedReplicaSaysIsCommittedDoesNotExcludeAnybody() {
+  void theCommittedLsnOfASealedReplicaExcludesNoOther() {
     effects.addAll(
         coordinator.fenced(store(1), new Fenced(store(1), new Generation(5), true, at(5), 9), 0));
     answer(2, 6, 5);
@@ -226,7 +226,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void aChunkThatNobodyHoldsIsSealedAtZeroWithoutValidReplicas() {
+  void sealsAtZeroIfNoTwoReplicasHaveData() {
     answer(1, 0, 0);
     answer(2, 1, 0);
     answer(3, 0, 0);
@@ -264,7 +264,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void silentReplicasAreAskedAgainEverLessOften() {
+  void retriesFencesWithExponentialBackoff() {
     List<Long> delays = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       delays.add(
@@ -274,7 +274,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void whoHasAnsweredIsNotAskedAgain() {
+  void doesNotRetryAReplicaThatHasReplied() {
     answer(1, 7, 7);
     assertEquals(List.of(), coordinator.unanswered(store(1)));
   }
@@ -300,7 +300,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void whatAPrimarySaysIsCommittedEndsAChunkOnlyIfItHasNothingElse() {
+  void aCleanSealNeedsThePrimaryPreparedAndCommittedAtThatPosition() {
     StoreId primary = store(1);
     assertTrue(coordinator.isCommittedAt(at(7), primary, fenced(1, 7, 7)));
     assertFalse(coordinator.isCommittedAt(at(5), primary, fenced(1, 7, 7)), "less");

@@ -1,6 +1,6 @@
 package io.oncefs.master.service;
 
-import static io.oncefs.master.service.World.store;
+import static io.oncefs.master.service.MasterCluster.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -12,43 +12,43 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a leader says of chunks whose servers are away, or are to go. */
+/** Tests how the leader counts chunks whose servers are offline or being decommissioned. */
 class AvailabilityTest {
-  private final World world = new World();
+  private final MasterCluster cluster = new MasterCluster();
 
   @BeforeEach
   void threeServers() {
     for (int i = 1; i <= 3; i++) {
-      world.startServer(i, 1);
+      cluster.startServer(i, 1);
     }
   }
 
   private RepairSummary summary() {
-    world.pass(3_000);
-    return world.nodes.get(world.leader() - 1).status().repair();
+    cluster.advance(3_000);
+    return cluster.nodes.get(cluster.leader() - 1).status().repair();
   }
 
   @Test
   void anOpenChunkIsUnavailableWhileAllItsServersAreSilent() {
-    world.tailAt("/f", 7);
+    cluster.tailAt("/f", 7);
     assertEquals(0, summary().unavailable());
     for (int i = 1; i <= 3; i++) {
-      world.servers.silence(store(i));
+      cluster.servers.silence(store(i));
     }
-    world.pass(World.LEASE_MILLIS);
+    cluster.advance(MasterCluster.LEASE_MILLIS);
     assertEquals(1, summary().unavailable());
-    world.servers.revive(store(1));
-    world.startServer(1, 2);
+    cluster.servers.revive(store(1));
+    cluster.startServer(1, 2);
     assertEquals(0, summary().unavailable());
   }
 
   private Object gauge(int master, String name) {
-    return world.metrics.get(master - 1).getGauges().get("master." + name).getValue();
+    return cluster.metrics.get(master - 1).getGauges().get("master." + name).getValue();
   }
 
-  /** A zero would end the alarm that the last leader gave. */
+  /** A zero from another master would clear the alert that the last leader raised. */
   @Test
-  void metricsTellWhoLeadsAndOnlyTheLeadersSpeakOfChunks() {
+  void onlyTheLeaderReportsChunkGauges() {
     summary();
     assertEquals(1L, gauge(1, "leader-ready"));
     assertEquals(1L, gauge(1, "counted"));
@@ -56,32 +56,33 @@ class AvailabilityTest {
     assertEquals(0L, gauge(2, "leader-ready"));
     assertEquals(1L, gauge(2, "leader-known"));
     assertNull(gauge(2, "chunks-unavailable"));
-    world.quorum.elect(null);
-    world.pass(2_000);
+    cluster.quorum.elect(null);
+    cluster.advance(2_000);
     assertEquals(0L, gauge(1, "leader-ready"));
     assertEquals(0L, gauge(1, "leader-known"));
     assertNull(gauge(1, "chunks-unavailable"));
   }
 
-  /** Nothing is amiss: what can be read is there, and only then is another server needed. */
+  /** The chunk is under-replicated, but its replicas can still be read. */
   @Test
-  void aChunkIsAvailableWhileTheServersThatAreToLeaveStillRun() {
-    World.Pending sealed = world.seal(world.tailAt("/f", 7), SealReason.REQUESTED, false);
-    world.runUntil(sealed::isThere);
+  void aChunkIsAvailableWhileItsDecommissioningServersRun() {
+    MasterCluster.Pending sealed =
+        cluster.seal(cluster.tailAt("/f", 7), SealReason.REQUESTED, false);
+    cluster.runUntil(sealed::isDone);
     for (int i = 1; i <= 3; i++) {
       var leave = new MasterRequest.AssignDuty(store(i), AdminState.LEAVING, 0);
-      world.ask(world.leader(), leave, MasterReply.Noted.class);
+      cluster.ask(cluster.leader(), leave, MasterReply.Noted.class);
     }
     RepairSummary planned = summary();
     assertEquals(1, planned.underGoal());
     assertEquals(0, planned.lastCopy());
     assertEquals(0, planned.unavailable());
-    world.servers.silence(store(1));
-    world.servers.silence(store(2));
-    world.pass(World.LEASE_MILLIS);
+    cluster.servers.silence(store(1));
+    cluster.servers.silence(store(2));
+    cluster.advance(MasterCluster.LEASE_MILLIS);
     assertEquals(1, summary().lastCopy());
-    world.servers.silence(store(3));
-    world.pass(World.LEASE_MILLIS);
+    cluster.servers.silence(store(3));
+    cluster.advance(MasterCluster.LEASE_MILLIS);
     assertEquals(1, summary().unavailable());
   }
 }

@@ -1,6 +1,6 @@
 package io.oncefs.master.service;
 
-import static io.oncefs.master.service.World.store;
+import static io.oncefs.master.service.MasterCluster.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,15 +28,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Replicas move until all is well. Each server says once a second how full it is and then does what
- * it was ordered to, so what it said is always older than what it did last.
+ * Tests that the balancer converges. Each server reports its usage once a second and then executes
+ * its orders, so its report is always out of date.
  */
 class BalanceTest {
   private static final int CHUNKS = 30;
   private static final Position AT = FakeServers.at(1_000_000);
 
-  /** With one copy at a time for each server. */
-  private final World world = new World(new MaintenanceSettings(20_000, 30_000, 1, 60_000, 0.1));
+  /** Each server makes one copy at a time. */
+  private final MasterCluster cluster =
+      new MasterCluster(new MaintenanceSettings(20_000, 30_000, 1, 60_000, 0.1));
 
   private final Map<Integer, Set<ChunkId>> held = new TreeMap<>();
   private final List<String> copies = new ArrayList<>();
@@ -44,32 +45,38 @@ class BalanceTest {
 
   private void start(int server, String rack) {
     held.put(server, new HashSet<>());
-    world.servers.run(store(server), new Generation(1));
-    world.ask(1, World.registration(server, 1, rack), MasterReply.Registered.class);
-    beat(server);
+    cluster.servers.run(store(server), new Generation(1));
+    cluster.ask(1, MasterCluster.registration(server, 1, rack), MasterReply.Registered.class);
+    heartbeat(server);
   }
 
-  private void beat(int server) {
+  private void heartbeat(int server) {
     long free = capacity - AT.length() * held.get(server).size();
     for (int node = 1; node <= 3; node++) {
-      world.send(
+      cluster.send(
           node,
           new MasterRequest.Heartbeat(
-              World.CLUSTER, store(server), new Generation(1), capacity, free, 0, List.of()));
+              MasterCluster.CLUSTER,
+              store(server),
+              new Generation(1),
+              capacity,
+              free,
+              0,
+              List.of()));
     }
   }
 
-  private void obey(int server) {
+  private void executeOrders(int server) {
     MasterReply.Orders orders =
-        world.ask(
+        cluster.ask(
             1,
             new MasterRequest.FetchOrders(
-                World.CLUSTER, store(server), new Generation(1), new ChunkId(1), 100),
+                MasterCluster.CLUSTER, store(server), new Generation(1), new ChunkId(1), 100),
             MasterReply.Orders.class);
     List<SettledOrder> done = new ArrayList<>();
     for (DropOrder each : orders.drops()) {
       held.get(server).remove(each.chunk());
-      assertTrue(holders(each.chunk()).size() >= 3, "there is always one more first");
+      assertTrue(holders(each.chunk()).size() >= 3, "a copy precedes each deletion");
       done.add(new SettledOrder(each.number(), each.chunk(), Kind.DROPPED, Position.ZERO));
     }
     for (CopyOrder each : orders.copies()) {
@@ -79,9 +86,9 @@ class BalanceTest {
       copies.add(chunk + " on " + server);
     }
     if (!done.isEmpty()) {
-      world.ask(
+      cluster.ask(
           1,
-          new MasterRequest.SettleOrders(World.CLUSTER, store(server), done),
+          new MasterRequest.SettleOrders(MasterCluster.CLUSTER, store(server), done),
           MasterReply.Noted.class);
     }
   }
@@ -92,8 +99,8 @@ class BalanceTest {
 
   private void seal(int chunks) {
     for (int i = 0; i < chunks; i++) {
-      ChunkInfo tail = world.tailAt("/f" + i, 1_000_000);
-      world.runUntil(world.seal(tail, SealReason.REQUESTED, false)::isThere);
+      ChunkInfo tail = cluster.tailAt("/f" + i, 1_000_000);
+      cluster.runUntil(cluster.seal(tail, SealReason.REQUESTED, false)::isDone);
       for (int server : held.keySet()) {
         if (tail.description().replicas().stream()
             .anyMatch(each -> each.store().equals(store(server)))) {
@@ -106,19 +113,19 @@ class BalanceTest {
   private void run(int seconds, int millisBetweenServers) {
     for (int second = 0; second < seconds; second++) {
       for (int server : held.keySet()) {
-        beat(server);
-        world.pass(5);
-        obey(server);
-        world.pass(millisBetweenServers);
+        heartbeat(server);
+        cluster.advance(5);
+        executeOrders(server);
+        cluster.advance(millisBetweenServers);
       }
-      world.pass(1_000 - held.size() * (5L + millisBetweenServers));
+      cluster.advance(1_000 - held.size() * (5L + millisBetweenServers));
     }
   }
 
-  /** A chunk is more than the threshold: one too many on the move is enough to be moved back. */
+  /** One chunk exceeds the threshold, so a single unnecessary move would be moved back. */
   @ParameterizedTest
   @ValueSource(ints = {5, 120, 240})
-  void nothingIsMovedInVainByFiguresThatAreOld(int millisBetweenServers) {
+  void staleUsageCausesNoUnnecessaryMove(int millisBetweenServers) {
     capacity = 8 * AT.length();
     IntStream.rangeClosed(1, 3).forEach(each -> start(each, ""));
     seal(4);
@@ -129,28 +136,29 @@ class BalanceTest {
   }
 
   /**
-   * The other server there is busy while most are made anew: they go where there is one already.
+   * The rack's other server is busy during most of the repair, so many copies first go to a rack
+   * that already has one.
    */
   @Test
-  void whatAServerOfASmallRackHadComesBackToThatRackAndRestsThere() {
+  void replicasReturnToTheRackOfALostServerAndStay() {
     capacity = 10 * CHUNKS * AT.length();
     for (int server = 1; server <= 6; server++) {
       start(server, "rack" + server % 3);
     }
     seal(CHUNKS);
     held.remove(6);
-    world.servers.silence(store(6));
+    cluster.servers.silence(store(6));
     long most = 0;
     for (int second = 0; second < 120; second++) {
       run(1, 5);
-      most = Math.max(most, world.nodes.get(0).status().repair().sharingRack());
+      most = Math.max(most, cluster.nodes.get(0).status().repair().sharingRack());
     }
-    assertTrue(most > 1, "they have nothing to come back from");
+    assertTrue(most > 1, "some chunks must share a rack at first");
     for (ChunkId each : held.get(3)) {
       assertEquals(3, holders(each).stream().map(server -> server % 3).distinct().count());
     }
     assertEquals(CHUNKS, held.get(3).size());
-    assertEquals(0, world.nodes.get(0).status().repair().sharingRack());
+    assertEquals(0, cluster.nodes.get(0).status().repair().sharingRack());
     assertEquals(copies.size(), new HashSet<>(copies).size(), "none is made twice: " + copies);
     int before = copies.size();
     run(120, 5);

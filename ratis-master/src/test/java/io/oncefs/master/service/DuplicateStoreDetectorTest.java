@@ -11,58 +11,61 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
 import org.junit.jupiter.api.Test;
 
-/** A chunkserver that comes from another address: it has moved, or runs on a copy. */
+/**
+ * Tests a chunkserver that registers from another address, because it has moved or runs on a copy.
+ */
 class DuplicateStoreDetectorTest {
   private static final int SERVER = 4;
 
-  private final World world = new World();
+  private final MasterCluster cluster = new MasterCluster();
 
   @Test
   void aCopyIsRefusedWhileTheRealOneRuns() {
-    world.startServer(SERVER, 3);
-    world.pass(1_500);
-    Failed refused = assertInstanceOf(Failed.class, asksElsewhere(4));
+    cluster.startServer(SERVER, 3);
+    cluster.advance(1_500);
+    Failed refused = assertInstanceOf(Failed.class, registerElsewhere(4));
     assertEquals(Code.INVALID, refused.code());
     assertTrue(refused.message().contains("server4:9650"), refused.message());
-    world.servers.silence(World.store(SERVER));
-    assertInstanceOf(MasterReply.Registered.class, asksElsewhere(5), "it is stopped by now");
+    cluster.servers.silence(MasterCluster.store(SERVER));
+    assertInstanceOf(MasterReply.Registered.class, registerElsewhere(5), "it is stopped by now");
   }
 
   @Test
   void aServerThatHasMovedIsRegisteredOnceItsLeaseIsOver() {
-    world.startServer(SERVER, 3);
-    world.pass(1_500);
-    world.servers.silence(World.store(SERVER));
-    long before = world.scheduler.nowNanos();
-    assertInstanceOf(MasterReply.Registered.class, asksElsewhere(4));
-    long millis = (world.scheduler.nowNanos() - before) / 1_000_000;
-    assertTrue(millis <= World.LEASE_MILLIS + 200, millis + " ms");
+    cluster.startServer(SERVER, 3);
+    cluster.advance(1_500);
+    cluster.servers.silence(MasterCluster.store(SERVER));
+    long before = cluster.scheduler.nowNanos();
+    assertInstanceOf(MasterReply.Registered.class, registerElsewhere(4));
+    long millis = (cluster.scheduler.nowNanos() - before) / 1_000_000;
+    assertTrue(millis <= MasterCluster.LEASE_MILLIS + 200, millis + " ms");
   }
 
   @Test
-  void aServerThatStartsAgainWhereItWasDoesNotWait() {
-    world.startServer(SERVER, 3);
-    world.pass(1_500);
-    assertInstanceOf(MasterReply.Registered.class, world.ask(1, World.registration(SERVER, 4)));
+  void aRestartAtTheSameAddressDoesNotWait() {
+    cluster.startServer(SERVER, 3);
+    cluster.advance(1_500);
+    assertInstanceOf(
+        MasterReply.Registered.class, cluster.ask(1, MasterCluster.registration(SERVER, 4)));
   }
 
-  /** Until the answer is one that asking again does not change. */
-  private MasterReply asksElsewhere(long generation) {
-    RegisterServer there = World.registration(SERVER, generation);
-    RegisterServer here =
+  /** Registers from another address, and retries until the reply is final. */
+  private MasterReply registerElsewhere(long generation) {
+    RegisterServer original = MasterCluster.registration(SERVER, generation);
+    RegisterServer moved =
         new RegisterServer(
-            there.cluster(),
-            there.store(),
+            original.cluster(),
+            original.store(),
             new Generation(generation),
-            there.highestChunk(),
+            original.highestChunk(),
             "elsewhere:9650",
-            there.httpAddress(),
-            there.rack(),
-            there.startId());
-    MasterReply reply = world.ask(1, here);
+            original.httpAddress(),
+            original.rack(),
+            original.startId());
+    MasterReply reply = cluster.ask(1, moved);
     while (reply instanceof Failed failed && failed.code() == Code.UNAVAILABLE) {
-      world.pass(150);
-      reply = world.ask(1, here);
+      cluster.advance(150);
+      reply = cluster.ask(1, moved);
     }
     return reply;
   }

@@ -11,42 +11,45 @@ import io.oncefs.protocol.MasterRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What was deleted goes before its time if somebody says so. */
+/** Tests removing entries from the trash before they expire. */
 class EmptiedTrashTest {
-  private final World world = new World();
+  private final MasterCluster cluster = new MasterCluster();
 
   @Test
-  void whatIsGivenUpGoesAtOnceAndTheRestCanBeTakenBack() {
+  void expungesOneEntryAndKeepsTheOthers() {
     for (int number = 1; number <= 3; number++) {
-      world.startServer(number, 1);
+      cluster.startServer(number, 1);
     }
-    ChunkInfo tail = world.tailAt("/old", 7);
-    world.create("/kept");
+    ChunkInfo tail = cluster.tailAt("/old", 7);
+    cluster.create("/kept");
     delete("/old");
     delete("/kept");
     long old = trash().get(1).mark().order();
-    var request = new MasterRequest.Expunge(world.freshRequest(), List.of(old, 999L));
-    assertEquals(1, world.ask(1, request, MasterReply.Deleted.class).entries());
-    assertEquals(1, world.ask(1, request, MasterReply.Deleted.class).entries(), "the same answer");
+    var request = new MasterRequest.Expunge(cluster.freshRequest(), List.of(old, 999L));
+    assertEquals(1, cluster.ask(1, request, MasterReply.Deleted.class).entries());
+    assertEquals(
+        1, cluster.ask(1, request, MasterReply.Deleted.class).entries(), "the same answer");
     assertEquals(List.of("/kept"), trash().stream().map(each -> each.mark().path()).toList());
-    world.pass(4_000);
+    cluster.advance(4_000);
     assertInstanceOf(
         MasterReply.Failed.class,
-        world.ask(1, new MasterRequest.DescribeChunk(tail.description().chunk())));
-    long garbage = new TableViews(world.members.get(0).tables()).read(Counts::of).garbageCopies();
+        cluster.ask(1, new MasterRequest.DescribeChunk(tail.description().chunk())));
+    long garbage = new TableViews(cluster.members.get(0).tables()).read(Counts::of).garbageCopies();
     assertEquals(3, garbage, "chunkservers are to drop it");
-    world.ask(
+    cluster.ask(
         1,
-        new MasterRequest.Undelete(world.freshRequest(), "/kept", "/kept"),
+        new MasterRequest.Undelete(cluster.freshRequest(), "/kept", "/kept"),
         MasterReply.Status.class);
   }
 
   private void delete(String path) {
-    world.ask(
-        1, new MasterRequest.Delete(world.freshRequest(), path, false), MasterReply.Deleted.class);
+    cluster.ask(
+        1,
+        new MasterRequest.Delete(cluster.freshRequest(), path, false),
+        MasterReply.Deleted.class);
   }
 
   private List<MasterReply.TrashEntry> trash() {
-    return world.ask(1, new MasterRequest.ListTrash(null, 10), MasterReply.Trash.class).entries();
+    return cluster.ask(1, new MasterRequest.ListTrash(null, 10), MasterReply.Trash.class).entries();
   }
 }

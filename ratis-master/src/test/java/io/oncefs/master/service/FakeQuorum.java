@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A replicated log in one thread: what its leader is given is applied everywhere a moment later.
+ * Simulates a replicated log in one thread. A command submitted to the leader is applied on all
+ * members shortly afterwards.
  */
 public final class FakeQuorum {
   private final SimScheduler scheduler;
@@ -41,7 +42,7 @@ public final class FakeQuorum {
     return member;
   }
 
-  /** Makes a member the leader; null for nobody. */
+  /** Makes a member the leader, or leaves the group without one if it is null. */
   public void elect(Member next) {
     Member last = leader;
     leader = next;
@@ -55,17 +56,17 @@ public final class FakeQuorum {
     }
   }
 
-  /** The next commands are logged, but whoever logs them does not hear of it. */
+  /** Logs the next commands, but fails them with an unknown outcome. */
   void loseAnswers(int count) {
     answersToLose = count;
   }
 
-  /** From now on every entry takes so long, however many are under way. */
+  /** Sets the latency of every later entry, however many are in flight. */
   public void slowDown(long millis) {
     commitNanos = TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
-  /** Entries so far. */
+  /** Returns the number of entries so far. */
   long entries() {
     return index;
   }
@@ -80,14 +81,14 @@ public final class FakeQuorum {
       this.id = id;
     }
 
-    /** Begins anew as the only voter, from what it has, after the others were lost. */
+    /** Applies the step of a metadata restore to this member's tables. */
     public void restore() {
       AppliedPosition position = new AppliedPosition(term, ++index);
       tables.apply(position, () -> state.skipIdsAfterRestore(1_000));
     }
 
-    /** Whoever listened is gone. */
-    void forget() {
+    /** Removes the leadership listeners, as a restart does. */
+    void clearListeners() {
       listeners.clear();
     }
 
@@ -121,16 +122,16 @@ public final class FakeQuorum {
         return;
       }
       AppliedPosition position = new AppliedPosition(term, ++index);
-      byte[] mine = null;
+      byte[] ownResult = null;
       for (Member member : members) {
         byte[] result = member.apply(position, command);
-        mine = member == this ? result : mine;
+        ownResult = member == this ? result : ownResult;
       }
       if (answersToLose > 0) {
         answersToLose--;
         answer.completeExceptionally(new SubmitOutcomeUnknown("the answer was lost", null));
       } else {
-        answer.complete(mine);
+        answer.complete(ownResult);
       }
     }
 

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Chunkservers that stand where the test says, and remember what they were asked. */
+/** Simulates chunkservers whose state the test sets, and records their requests. */
 public final class FakeServers implements ChunkCalls {
   private static final long HOP_NANOS = 500_000;
 
@@ -30,17 +30,17 @@ public final class FakeServers implements ChunkCalls {
   private final Map<ChunkId, Long> prepared = new HashMap<>();
   private final Set<StoreId> silent = new HashSet<>();
   private final Set<StoreId> diverged = new HashSet<>();
-  private final Set<StoreId> deaf = new HashSet<>();
+  private final Set<StoreId> refusingSeals = new HashSet<>();
   private final Set<StoreId> copying = new HashSet<>();
   private final Set<StoreId> damaged = new HashSet<>();
-  private final Set<StoreId> ruined = new HashSet<>();
+  private final Set<StoreId> stateCorrupt = new HashSet<>();
   private final Set<StoreId> busy = new HashSet<>();
-  private long readingNanos;
+  private long verifyNanos;
   private final Map<StoreId, TreeMap<ChunkId, Long>> held = new HashMap<>();
   private final Set<ChunkId> open = new HashSet<>();
-  private final List<Asked> asked = new ArrayList<>();
+  private final List<Received> received = new ArrayList<>();
 
-  public record Asked(StoreId store, ChunkRequest request) {}
+  public record Received(StoreId store, ChunkRequest request) {}
 
   FakeServers(SimScheduler scheduler) {
     this.scheduler = scheduler;
@@ -50,8 +50,8 @@ public final class FakeServers implements ChunkCalls {
     generations.put(store, generation);
   }
 
-  /** All replicas of the chunk stand there. */
-  public void stand(ChunkId chunk, long lsn) {
+  /** Sets the prepared LSN of all replicas of the chunk. */
+  public void setPrepared(ChunkId chunk, long lsn) {
     prepared.put(chunk, lsn);
   }
 
@@ -59,34 +59,34 @@ public final class FakeServers implements ChunkCalls {
     return lsn == 0 ? Position.ZERO : new Position(lsn, lsn * 100, new Digest(lsn));
   }
 
-  /** Does not answer any more, as if it were stopped. */
+  /** Makes calls to the store time out, as if it were paused. */
   public void silence(StoreId store) {
     silent.add(store);
   }
 
-  /** Answers again. */
+  /** Makes the store reply again. */
   public void revive(StoreId store) {
     silent.remove(store);
     generations.putIfAbsent(store, new Generation(1));
   }
 
-  /** Answers again, and holds something else than the others. */
+  /** Makes the store reply again, with replicas that differ from the others. */
   public void diverge(StoreId store) {
     revive(store);
     diverged.add(store);
   }
 
-  /** Refuses connections, as if it were dead. */
+  /** Makes the store refuse connections, as if it had exited. */
   void kill(StoreId store) {
     generations.remove(store);
   }
 
-  /** Does not hear decisions. */
-  public void deafen(StoreId store) {
-    deaf.add(store);
+  /** Makes the store refuse seal decisions as unavailable. */
+  public void refuseSeals(StoreId store) {
+    refusingSeals.add(store);
   }
 
-  /** Has half a copy of every chunk, and no order for any. */
+  /** Gives the store an abandoned partial copy of every chunk. */
   public void copy(StoreId store) {
     copying.add(store);
   }
@@ -99,52 +99,52 @@ public final class FakeServers implements ChunkCalls {
     return generations.get(store);
   }
 
-  public <R extends ChunkRequest> List<Asked> asked(Class<R> type) {
-    return asked.stream().filter(each -> type.isInstance(each.request())).toList();
+  public <R extends ChunkRequest> List<Received> received(Class<R> type) {
+    return received.stream().filter(each -> type.isInstance(each.request())).toList();
   }
 
-  /** The store's replicas do not read well. */
+  /** Makes the verification of the store's replicas fail. */
   public void damage(StoreId store) {
     damaged.add(store);
   }
 
-  /** They read well again. */
+  /** Undoes {@link #damage}. */
   public void heal(StoreId store) {
     damaged.remove(store);
   }
 
-  /** Cannot say of any chunk where it stands: that does not read well either. */
-  void ruin(StoreId store) {
-    ruined.add(store);
+  /** Makes the store's replica state unreadable, so that fences and seals fail. */
+  void corruptState(StoreId store) {
+    stateCorrupt.add(store);
   }
 
-  /** Cannot say now how its replicas read. */
+  /** Makes the store refuse verifications as unavailable. */
   public void busy(StoreId store) {
     busy.add(store);
   }
 
-  /** Can say it again. */
+  /** Undoes {@link #busy}. */
   public void free(StoreId store) {
     busy.remove(store);
   }
 
-  /** From now on it takes so long to find out how a replica reads. */
-  public void readFor(long millis) {
-    readingNanos = TimeUnit.MILLISECONDS.toNanos(millis);
+  /** Sets how long each later verification takes. */
+  public void setVerifyMillis(long millis) {
+    verifyNanos = TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
-  /** What a census finds there, from then on. */
+  /** Adds a sealed replica to the store's replica list. */
   public void hold(StoreId store, ChunkId chunk, long lsn) {
     held.computeIfAbsent(store, each -> new TreeMap<>()).put(chunk, lsn);
   }
 
-  /** The same of a replica that takes appends. */
+  /** Adds an open replica to the store's replica list. */
   public void holdOpen(StoreId store, ChunkId chunk, long lsn) {
     hold(store, chunk, lsn);
     open.add(chunk);
   }
 
-  /** What a census finds there is nothing. */
+  /** Empties the store's replica list. */
   public void empty(StoreId store) {
     held.put(store, new TreeMap<>());
   }
@@ -180,13 +180,13 @@ public final class FakeServers implements ChunkCalls {
   }
 
   private void answer(StoreId store, ChunkRequest request, CallListener<ChunkReply> listener) {
-    asked.add(new Asked(store, request));
+    received.add(new Received(store, request));
     ChunkReply reply = new ChunkReply.Done();
     boolean sealing =
         request instanceof ChunkRequest.Fence || request instanceof ChunkRequest.Sealed;
     if (sealing && copying.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.NOT_HERE, 0, "still being copied");
-    } else if (sealing && ruined.contains(store)) {
+    } else if (sealing && stateCorrupt.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.CORRUPT, 0, "no such state");
     } else if (request instanceof ChunkRequest.Fence fence) {
       long lsn = prepared.getOrDefault(fence.chunk(), 0L);
@@ -197,7 +197,7 @@ public final class FakeServers implements ChunkCalls {
               : new ChunkReply.Fenced(store, generations.get(store), true, at(sealed), sealed);
     } else if (request instanceof ChunkRequest.Sealed && diverged.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.DIVERGED, 0, "another digest");
-    } else if (request instanceof ChunkRequest.Sealed && deaf.contains(store)) {
+    } else if (request instanceof ChunkRequest.Sealed && refusingSeals.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.UNAVAILABLE, 0, "starting");
     }
     if (request instanceof ChunkRequest.Verify && busy.contains(store)) {
@@ -210,7 +210,7 @@ public final class FakeServers implements ChunkCalls {
       reply = list(store, list);
     }
     ChunkReply answer = reply;
-    long takes = request instanceof ChunkRequest.Verify ? readingNanos : 0;
-    scheduler.after(HOP_NANOS + takes, () -> listener.onReply(answer));
+    long delayNanos = request instanceof ChunkRequest.Verify ? verifyNanos : 0;
+    scheduler.after(HOP_NANOS + delayNanos, () -> listener.onReply(answer));
   }
 }

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 class FeatureLevelGateTest {
   private static final MasterRequest RAISE = new MasterRequest.RaiseFeatureLevel(FeatureLevel.V4);
 
-  private World world;
+  private MasterCluster cluster;
 
   @Test
   void aNewClusterStartsAtTheNewestLevel() {
-    world = new World();
+    cluster = new MasterCluster();
 
     assertEquals(FeatureLevel.LATEST, level());
   }
@@ -45,8 +45,8 @@ class FeatureLevelGateTest {
     assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3 at host3:9640", begin());
     assertEquals(FeatureLevel.V1, level());
 
-    world.levels.clear();
-    world.ask(1, setModified(), MasterReply.Status.class);
+    cluster.levels.clear();
+    cluster.ask(1, setModified(), MasterReply.Status.class);
     assertEquals(FeatureLevel.V2, level());
   }
 
@@ -54,7 +54,7 @@ class FeatureLevelGateTest {
   void levelThreeSwitchesOnWithAMasterThatSupportsItButDoesNotReportIt() {
     startWithOldThirdMaster(FeatureLevel.V3);
 
-    world.ask(1, begin(), MasterReply.Transaction.class);
+    cluster.ask(1, begin(), MasterReply.Transaction.class);
 
     assertEquals(FeatureLevel.V3, level());
     assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3", RAISE);
@@ -63,25 +63,25 @@ class FeatureLevelGateTest {
   @Test
   void aSilentMasterDelaysOnlyTheFirstUseOfALevel() {
     startWithOldThirdMaster(FeatureLevel.V3);
-    world.ask(1, setModified(), MasterReply.Status.class);
-    world.unreachable.add(2);
+    cluster.ask(1, setModified(), MasterReply.Status.class);
+    cluster.unreachable.add(2);
 
-    world.ask(1, setModified(), MasterReply.Status.class);
+    cluster.ask(1, setModified(), MasterReply.Status.class);
     assertRefused(Code.UNAVAILABLE, "start or remove master m2", begin());
   }
 
   @Test
   void raisingNeedsEveryChunkserverAndThenKeepsOldOnesOut() {
     startWithOldThirdMaster(FeatureLevel.V3);
-    world.levels.clear();
-    world.ask(1, oldRegistration(1), MasterReply.Registered.class);
+    cluster.levels.clear();
+    cluster.ask(1, oldRegistration(1), MasterReply.Registered.class);
     assertRefused(Code.UPGRADE_REQUIRED, "start or remove chunkserver server1:9650", RAISE);
 
-    world.ask(
+    cluster.ask(
         1,
         new MasterRequest.Heartbeat(
-            World.CLUSTER,
-            World.store(1),
+            MasterCluster.CLUSTER,
+            MasterCluster.store(1),
             new Generation(1),
             0,
             0,
@@ -90,8 +90,8 @@ class FeatureLevelGateTest {
             FeatureLevel.NOT_REPORTED));
     assertRefused(Code.UPGRADE_REQUIRED, "upgrade chunkserver server1:9650", RAISE);
 
-    world.startServer(1, 2);
-    world.ask(1, RAISE, MasterReply.Noted.class);
+    cluster.startServer(1, 2);
+    cluster.ask(1, RAISE, MasterReply.Noted.class);
     assertEquals(FeatureLevel.V4, level());
     assertRefused(Code.UPGRADE_REQUIRED, "feature level 4", oldRegistration(3));
   }
@@ -99,10 +99,10 @@ class FeatureLevelGateTest {
   @Test
   void anUpgradedClusterIsNotRaisedByANewLeader() {
     startWithOldThirdMaster(FeatureLevel.V3);
-    world.levels.clear();
+    cluster.levels.clear();
 
-    world.lead(2);
-    world.pass(5_000);
+    cluster.lead(2);
+    cluster.advance(5_000);
 
     assertEquals(FeatureLevel.V1, level());
   }
@@ -110,16 +110,16 @@ class FeatureLevelGateTest {
   @Test
   void onlyASnapshotThatIsTakenAtLevelFourSavesProperties() {
     startWithOldThirdMaster(FeatureLevel.V3);
-    world.create("/d/file");
+    cluster.create("/d/file");
     Retention retention = new Retention(0, 1 << 30);
-    world.ask(
+    cluster.ask(
         1,
-        new FileChange.SetRetention(world.freshRequest(), "/d/file", retention),
+        new FileChange.SetRetention(cluster.freshRequest(), "/d/file", retention),
         MasterReply.class);
     snapshot("/before");
 
-    world.levels.clear();
-    world.ask(1, RAISE, MasterReply.Noted.class);
+    cluster.levels.clear();
+    cluster.ask(1, RAISE, MasterReply.Noted.class);
     snapshot("/after");
 
     assertNull(saved("/before/file"));
@@ -128,40 +128,40 @@ class FeatureLevelGateTest {
   }
 
   private void snapshot(String path) {
-    world.ask(
-        1, new FileChange.CreateSnapshot(world.freshRequest(), path, "/d"), MasterReply.class);
-    world.pass(1_500);
+    cluster.ask(
+        1, new FileChange.CreateSnapshot(cluster.freshRequest(), path, "/d"), MasterReply.class);
+    cluster.advance(1_500);
   }
 
   private Saved saved(String path) {
-    return world
+    return cluster
         .ask(1, new MasterRequest.GetProperties(path), MasterReply.Properties.class)
         .properties()
         .saved();
   }
 
   private void startWithOldThirdMaster(FeatureLevel level) {
-    world = new World(World.UPKEEP, Map.of(3, level));
-    world.create("/file");
+    cluster = new MasterCluster(MasterCluster.MAINTENANCE, Map.of(3, level));
+    cluster.create("/file");
   }
 
   private FeatureLevel level() {
-    world.pass(1_500);
-    return world.nodes.get(0).status().featureLevel();
+    cluster.advance(1_500);
+    return cluster.nodes.get(0).status().featureLevel();
   }
 
   private MasterRequest setModified() {
-    return new FileChange.SetModified(world.freshRequest(), "/file", 1);
+    return new FileChange.SetModified(cluster.freshRequest(), "/file", 1);
   }
 
   private MasterRequest begin() {
-    return new TransactionChange.BeginTransaction(world.freshRequest(), "name", 1, 60_000);
+    return new TransactionChange.BeginTransaction(cluster.freshRequest(), "name", 1, 60_000);
   }
 
   private static MasterRequest oldRegistration(long generation) {
     return new MasterRequest.RegisterServer(
-        World.CLUSTER,
-        World.store(1),
+        MasterCluster.CLUSTER,
+        MasterCluster.store(1),
         new Generation(generation),
         0,
         "server1:9650",
@@ -172,7 +172,7 @@ class FeatureLevelGateTest {
   }
 
   private void assertRefused(Code code, String words, MasterRequest request) {
-    Failed failed = world.ask(1, request, Failed.class);
+    Failed failed = cluster.ask(1, request, Failed.class);
     assertEquals(code, failed.code(), failed.message());
     assertTrue(failed.message().contains(words), failed.message());
   }

@@ -1,6 +1,6 @@
 package io.oncefs.master.service;
 
-import static io.oncefs.master.service.World.store;
+import static io.oncefs.master.service.MasterCluster.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,43 +27,43 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a leader does for one open chunk does not depend on how many others there are. */
+/** Tests that the leader's work for one open chunk does not depend on the number of others. */
 @Tag("long")
 class ManyTailsTest {
   private static final FileOptions ONE_REPLICA = new FileOptions(1, 1, 1 << 20);
 
-  private final World world = new World();
+  private final MasterCluster cluster = new MasterCluster();
 
   @Test
-  void sealsThatWaitForAServerThatIsAwayDoNotKeepOthersFromBeingBegun() {
-    world.startServer(1, 1);
+  void sealsStuckOnAnOfflineServerDoNotBlockOthers() {
+    cluster.startServer(1, 1);
     List<ChunkInfo> stuck = tails(2_000);
     for (int number = 2; number <= 5; number++) {
-      world.startServer(number, 1);
+      cluster.startServer(number, 1);
     }
-    world.servers.kill(store(1));
+    cluster.servers.kill(store(1));
     stuck.forEach(
         each ->
-            world.send(
-                world.leader(),
+            cluster.send(
+                cluster.leader(),
                 new MasterRequest.SealChunk(
                     each.description().chunk(), SealReason.PRIMARY_UNREACHABLE, null, false)));
-    world.pass(2 * World.LEASE_MILLIS);
-    ChunkInfo tail = world.tailAt("/f", 7);
-    world.servers.kill(tail.description().replicas().get(2).store());
-    world.pass(World.LEASE_MILLIS + 3_000);
-    assertEquals(FakeServers.at(7), world.describe(tail).sealedAt());
-    assertTrue(world.describe(stuck.get(0)).isOpen());
+    cluster.advance(2 * MasterCluster.LEASE_MILLIS);
+    ChunkInfo tail = cluster.tailAt("/f", 7);
+    cluster.servers.kill(tail.description().replicas().get(2).store());
+    cluster.advance(MasterCluster.LEASE_MILLIS + 3_000);
+    assertEquals(FakeServers.at(7), cluster.describe(tail).sealedAt());
+    assertTrue(cluster.describe(stuck.get(0)).isOpen());
   }
 
   @Test
   void tailsThatAreOpenedAtOnceAreSpreadOverTheServers() {
     for (int number = 1; number <= 6; number++) {
-      world.startServer(number, 1);
+      cluster.startServer(number, 1);
     }
-    // The first three have something to do, and the others nothing.
-    world.tailAt("/before", 1);
-    List<FileId> files = IntStream.range(0, 60).mapToObj(i -> world.create("/file" + i)).toList();
+    // Three servers now have an open chunk, and the others have none.
+    cluster.tailAt("/before", 1);
+    List<FileId> files = IntStream.range(0, 60).mapToObj(i -> cluster.create("/file" + i)).toList();
 
     Map<StoreId, Integer> replicas = new HashMap<>();
     Map<StoreId, Integer> primaries = new HashMap<>();
@@ -80,63 +80,68 @@ class ManyTailsTest {
   @Test
   void tailsThatOneClientOpensAtOnceShareServers() {
     for (int number = 1; number <= 6; number++) {
-      world.startServer(number, 1);
+      cluster.startServer(number, 1);
     }
-    world.tailAt("/before", 1);
-    List<FileId> files = IntStream.range(0, 60).mapToObj(i -> world.create("/file" + i)).toList();
+    cluster.tailAt("/before", 1);
+    List<FileId> files = IntStream.range(0, 60).mapToObj(i -> cluster.create("/file" + i)).toList();
     List<ChunkDescription> tails = openedAtOnce(files, new Id128(1, 2));
-    List<ReplicaLocation> places = tails.get(0).replicas();
-    assertTrue(tails.stream().allMatch(each -> each.replicas().equals(places)));
+    List<ReplicaLocation> locations = tails.get(0).replicas();
+    assertTrue(tails.stream().allMatch(each -> each.replicas().equals(locations)));
 
-    assertEquals(places, after(tails.get(1), 100_000), "a quiet one goes on where it was");
-    assertNotEquals(places.get(0), after(tails.get(2), 100 << 20).get(0));
-    assertNotEquals(places.get(0), after(tails.get(3), 0).get(0), "nobody knows");
+    assertEquals(
+        locations, nextTailAfter(tails.get(1), 100_000), "a quiet file stays on its servers");
+    assertNotEquals(locations.get(0), nextTailAfter(tails.get(2), 100 << 20).get(0));
+    assertNotEquals(locations.get(0), nextTailAfter(tails.get(3), 0).get(0), "its rate is unknown");
 
-    // Ended while nobody appended: whoever comes next finds it so.
+    // Seal without a waiting writer. A later request must still get the same servers.
     Set<List<ReplicaLocation>> next = new HashSet<>();
     for (ChunkDescription each : tails.subList(10, 30)) {
       ChunkInfo tail = new ChunkInfo(each, null);
-      world.servers.stand(each.chunk(), 7);
-      settled(world.seal(tail, SealReason.REQUESTED, false));
+      cluster.servers.setPrepared(each.chunk(), 7);
+      awaitSeal(cluster.seal(tail, SealReason.REQUESTED, false));
       next.add(
-          Objects.requireNonNull(settled(world.seal(tail, SealReason.REQUESTED, true)).nextTail())
+          Objects.requireNonNull(
+                  awaitSeal(cluster.seal(tail, SealReason.REQUESTED, true)).nextTail())
               .description()
               .replicas());
     }
-    assertEquals(Set.of(places), next);
+    assertEquals(Set.of(locations), next);
   }
 
-  private List<ReplicaLocation> after(ChunkDescription full, long bytesPerSecond) {
-    world.servers.stand(full.chunk(), 7);
+  private List<ReplicaLocation> nextTailAfter(ChunkDescription full, long bytesPerSecond) {
+    cluster.servers.setPrepared(full.chunk(), 7);
     var clean = new MasterRequest.CleanSeal(FakeServers.at(7), bytesPerSecond);
     var seal = new MasterRequest.SealChunk(full.chunk(), SealReason.CHUNK_FULL, clean, true);
-    return settled(world.send(world.leader(), seal)).nextTail().description().replicas();
+    return awaitSeal(cluster.send(cluster.leader(), seal)).nextTail().description().replicas();
   }
 
-  private MasterReply.SealDecided settled(World.Pending seal) {
-    world.runUntil(seal::isThere);
+  private MasterReply.SealDecided awaitSeal(MasterCluster.Pending seal) {
+    cluster.runUntil(seal::isDone);
     return (MasterReply.SealDecided) seal.get();
   }
 
-  private List<ChunkDescription> openedAtOnce(List<FileId> files, @Nullable Id128 beside) {
-    List<World.Pending> opened =
+  private List<ChunkDescription> openedAtOnce(List<FileId> files, @Nullable Id128 client) {
+    List<MasterCluster.Pending> opened =
         files.stream()
-            .map(file -> world.send(world.leader(), new MasterRequest.OpenTail(file, null, beside)))
+            .map(
+                file ->
+                    cluster.send(cluster.leader(), new MasterRequest.OpenTail(file, null, client)))
             .toList();
-    world.runUntil(() -> opened.stream().allMatch(World.Pending::isThere));
+    cluster.runUntil(() -> opened.stream().allMatch(MasterCluster.Pending::isDone));
     return opened.stream()
         .map(each -> ((MasterReply.Chunk) each.get()).chunk().description())
         .toList();
   }
 
-  /** Open chunks with one replica each. */
+  /** Opens this many chunks with one replica each. */
   private List<ChunkInfo> tails(int count) {
     List<ChunkInfo> tails = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       var create =
-          new MasterRequest.CreateFile(world.freshRequest(), "/many/" + i, ONE_REPLICA, true, true);
-      FileId file = world.ask(world.leader(), create, MasterReply.Status.class).status().file();
-      tails.add(world.openTail(file, null));
+          new MasterRequest.CreateFile(
+              cluster.freshRequest(), "/many/" + i, ONE_REPLICA, true, true);
+      FileId file = cluster.ask(cluster.leader(), create, MasterReply.Status.class).status().file();
+      tails.add(cluster.openTail(file, null));
     }
     return tails;
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What every table store does. */
+/** Tests the behaviour that every table store must have. */
 public abstract class TableStoreContract {
   protected static final Codec<String> TEXT =
       new Codec<>() {
@@ -112,7 +112,7 @@ public abstract class TableStoreContract {
   }
 
   @Test
-  void manyRowsAreFoundAsEachIsInAnyOrderNearOrFarApart() {
+  void getAllMatchesGetForAnyKeys() {
     Random random = new Random(5);
     List<Long> keys = new ArrayList<>();
     apply(
@@ -140,7 +140,7 @@ public abstract class TableStoreContract {
   }
 
   @Test
-  void rowsLookUpTheSameOneByOneTogetherAndInAScan() {
+  void getAllAndScanAgree() {
     apply(() -> List.of(1L, 2L, 3L).forEach(key -> files.put(key, "v")));
     apply(() -> assertEquals(List.of("1v", "2v", "3v"), rows(files.scan(null, null))));
     try (ReadView view = store.view()) {
@@ -439,21 +439,21 @@ public abstract class TableStoreContract {
     return points;
   }
 
-  /** The same rows, each looked up by itself. */
+  /** Returns the committed rows, each read with a point lookup. */
   private List<@Nullable String> committedPoints() {
     try (ReadView view = store.view()) {
       return points(view.rows(FILES)::get);
     }
   }
 
-  /** Each entry changes all rows, so rows that differ are of different moments. */
+  /** Each entry changes all rows, so a view with differing rows is torn. */
   @Test
   void everyViewShowsOneMomentToEveryThreadWhileEntriesAreApplied() throws InterruptedException {
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean finished = new AtomicBoolean();
     List<String> torn = Collections.synchronizedList(new ArrayList<>());
     List<Thread> readers = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      Thread reader = new Thread(() -> lookForTornViews(over, torn));
+      Thread reader = new Thread(() -> lookForTornViews(finished, torn));
       readers.add(reader);
       reader.start();
     }
@@ -466,16 +466,16 @@ public abstract class TableStoreContract {
             }
           });
     }
-    over.set(true);
+    finished.set(true);
     for (Thread each : readers) {
       each.join();
     }
     assertEquals(List.of(), torn);
   }
 
-  private void lookForTornViews(AtomicBoolean over, List<String> torn) {
+  private void lookForTornViews(AtomicBoolean finished, List<String> torn) {
     String last = "";
-    while (!over.get() && torn.isEmpty()) {
+    while (!finished.get() && torn.isEmpty()) {
       try (ReadView view = store.view()) {
         Rows<Long, String> rows = view.rows(FILES);
         String first = String.valueOf(rows.get(0L));

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches all orderings depth first, and skips states whose fingerprint it has seen. If crashes
- * are allowed, it explores one {@link World} for each server that may crash.
+ * are allowed, it explores one {@link MasterCluster} for each server that may crash.
  */
 public final class Explorer {
   private final Scope scope;

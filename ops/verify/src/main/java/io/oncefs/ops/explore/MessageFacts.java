@@ -34,7 +34,7 @@ final class MessageFacts {
    * @param server the recipient
    * @param generation the generation of the recipient that it is for
    * @param late whether it concerns the next chunk, or is a reply from the masters
-   * @param asker the server whose core awaits the reply, or {@link World#NOBODY}
+   * @param asker the server whose core awaits the reply, or {@link MasterCluster#NOBODY}
    */
   record Info(int server, long generation, boolean late, Kind kind, int asker) {}
 

@@ -1,10 +1,10 @@
 package io.oncefs.ops.explore;
 
 /**
- * Selects steps that a reduced {@link World} takes immediately, because every later ordering leads
- * to the same state. Such a step is enabled, cannot be disabled, and commutes with every step that
- * could precede it: a persistent set of one. Every step uses something up, so none is postponed
- * forever. Only servers that can no longer crash qualify.
+ * Selects steps that a reduced {@link MasterCluster} takes immediately, because every later
+ * ordering leads to the same state. Such a step is enabled, cannot be disabled, and commutes with
+ * every step that could precede it: a persistent set of one. Every step uses something up, so none
+ * is postponed forever. Only servers that can no longer crash qualify.
  *
  * <ul>
  *   <li>A {@link Stage#CLOSED} replica refuses every prepare and every writer without changing its

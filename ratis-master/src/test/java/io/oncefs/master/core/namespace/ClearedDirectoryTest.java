@@ -25,13 +25,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A deleted directory goes in steps. */
+/** Tests that a deleted directory is reclaimed in steps. */
 class ClearedDirectoryTest {
   private static final FilePath DIRECTORY = new FilePath("/d");
   private static final int FILES = 7;
 
-  /** One master's namespace, which may be started anew at any time. */
-  private static final class Kept {
+  /** Holds one master's namespace, which can be restarted at any time. */
+  private static final class Master {
     private final MemoryTables.Imaged store = MemoryTables.imaged();
     private final List<@Nullable Object> scannedFrom = new ArrayList<>();
     private Namespace namespace = started();
@@ -41,7 +41,7 @@ class ClearedDirectoryTest {
       return new Namespace(this::table, new Counters(this::table));
     }
 
-    void startAnew() {
+    void restart() {
       namespace = started();
     }
 
@@ -55,7 +55,7 @@ class ClearedDirectoryTest {
       store.tables().apply(new AppliedPosition(1, applied), body);
     }
 
-    /** A directory that the trash has let go of, with files a, b, c and so on. */
+    /** Creates and permanently deletes a directory with files a, b, c and so on. */
     FileId deletedDirectory() {
       FileId[] directory = new FileId[1];
       RequestId request = new RequestId(new Id128(1, 1), 1);
@@ -80,46 +80,46 @@ class ClearedDirectoryTest {
       return directory[0];
     }
 
-    /** Clears at most so many; false if there was nothing left to do. */
+    /** Reclaims at most this many entries. Returns false if the directory was already gone. */
     boolean clear(FileId directory, int max) {
-      boolean[] there = new boolean[1];
+      boolean[] exists = new boolean[1];
       inAnEntry(
           () -> {
             FileRow row = namespace.tree().row(directory);
-            there[0] = row != null;
+            exists[0] = row != null;
             if (row != null) {
               namespace.reclaimDirectory(row, max, 0);
             }
           });
-      return there[0];
+      return exists[0];
     }
   }
 
-  /** What has gone and is not compacted yet costs as much to pass as what is there. */
+  /** Scanning over tombstones costs as much as scanning over rows. */
   @Test
   void eachStepBeginsWhereTheLastOneEnded() {
-    Kept kept = new Kept();
-    FileId directory = kept.deletedDirectory();
-    while (kept.clear(directory, 3)) {}
+    Master master = new Master();
+    FileId directory = master.deletedDirectory();
+    while (master.clear(directory, 3)) {}
     assertEquals(
         List.of(
             ChildKey.first(directory),
             new ChildKey(directory, "c").next(),
             new ChildKey(directory, "f").next()),
-        kept.scannedFrom);
+        master.scannedFrom);
   }
 
-  /** All masters have the same rows, whenever each was started. */
+  /** All masters must have the same rows, whenever each one restarted. */
   @Test
-  void whatGoesDoesNotDependOnWhenAMasterStarted() {
+  void theResultDoesNotDependOnRestarts() {
     for (int startedAfter = 0; startedAfter < FILES; startedAfter++) {
-      Kept one = new Kept();
-      Kept other = new Kept();
+      Master one = new Master();
+      Master other = new Master();
       FileId directory = one.deletedDirectory();
       assertEquals(directory, other.deletedDirectory());
       for (int step = 0; one.clear(directory, 1 + step % 2); step++) {
         if (step == startedAfter) {
-          other.startAnew();
+          other.restart();
         }
         other.clear(directory, 1 + step % 2);
         assertArrayEquals(one.store.image().get(), other.store.image().get());

@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What has been in the trash for long enough goes in steps. */
+/** Tests that expired trash is removed in steps. */
 class EmptiedInStepsTest {
   private static final RequestId REQUEST = new RequestId(new Id128(1, 1), 1);
 
@@ -46,7 +46,7 @@ class EmptiedInStepsTest {
     return result.get(0);
   }
 
-  /** Deletions are numbered from 1 on. */
+  /** Creates and deletes a file this many times. Deletions are numbered from 1. */
   private void delete(int files) {
     FilePath path = new FilePath("/f");
     for (int i = 0; i < files; i++) {
@@ -70,16 +70,16 @@ class EmptiedInStepsTest {
     return inAnEntry(() -> namespace.emptyTrash(new Command.EmptyTrash(0, max), 0));
   }
 
-  /** What has gone and is not compacted yet costs as much to pass as what is there. */
+  /** Scanning over tombstones costs as much as scanning over rows. */
   @Test
-  void noStepBeginsBeforeWhatTheLastOneTook() {
+  void eachScanStartsAtTheLastOnesFirstResult() {
     delete(7);
     List.of(3, 3, 1).forEach(each -> assertEquals(new Result.Cleared(each), empty(3)));
     assertEquals(List.of(0L, 1L, 4L), scannedFrom);
   }
 
   @Test
-  void whatWasGivenUpBeforeItsTimeIsPassedOnce() {
+  void scansOverExpungedEntriesOnlyOnce() {
     delete(7);
     List<Long> all = LongStream.rangeClosed(1, 7).boxed().toList();
     inAnEntry(

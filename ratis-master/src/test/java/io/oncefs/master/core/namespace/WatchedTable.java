@@ -5,7 +5,7 @@ import io.oncefs.master.tables.Table;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Notes where scans begin. */
+/** Wraps a table, and records the start key of each scan. */
 record WatchedTable<K, V>(Table<K, V> table, List<@Nullable Object> scannedFrom)
     implements Table<K, V> {
   @Override

@@ -16,7 +16,7 @@ import io.oncefs.protocol.RequestId;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Results that later ones push out. */
+/** Tests the eviction of remembered results. */
 class RequestsTest {
   private static final int ROWS_MAX = 40;
 
@@ -24,20 +24,20 @@ class RequestsTest {
     return new RequestId(new Id128(1, 1), number);
   }
 
-  /** One master's, which may be started anew at any time. */
-  private static final class Kept {
+  /** Holds one master's request table, which can be restarted at any time. */
+  private static final class Master {
     private final TableStore store = MemoryTables.create();
     private final long max;
     private Counters counters;
     private Requests requests;
     private int applied;
 
-    Kept(long max) {
+    Master(long max) {
       this.max = max;
-      startAnew();
+      restart();
     }
 
-    void startAnew() {
+    void restart() {
       counters = new Counters(store::table);
       requests = new Requests(store::table, counters, max);
     }
@@ -54,36 +54,36 @@ class RequestsTest {
   }
 
   @Test
-  void asManyAreKeptAsSaidAndLittleMore() {
-    Kept kept = new Kept(ROWS_MAX);
+  void exceedsTheRowLimitByLessThanOnePurge() {
+    Master master = new Master(ROWS_MAX);
     for (int i = 1; i <= 500; i++) {
       int number = i;
-      kept.remember(number, number);
-      kept.inAnEntry(
+      master.remember(number, number);
+      master.inAnEntry(
           () -> {
-            long rows = kept.counters.get(Counter.REQUESTS);
+            long rows = master.counters.get(Counter.REQUESTS);
             assertTrue(rows < ROWS_MAX + Requests.PURGE_BATCH, rows + " are kept");
             if (number >= ROWS_MAX) {
               int oldest = number - ROWS_MAX + 1;
-              assertEquals(new Result.Cleared(oldest), kept.requests.find(request(oldest)));
+              assertEquals(new Result.Cleared(oldest), master.requests.find(request(oldest)));
             }
-            assertNull(kept.requests.find(request((int) (number - rows))));
+            assertNull(master.requests.find(request((int) (number - rows))));
           });
     }
   }
 
-  /** All masters have the same rows, whenever each was started. */
+  /** All masters must have the same rows, whenever each one restarted. */
   @Test
-  void whatGoesDoesNotDependOnWhenAMasterStarted() {
-    Kept one = new Kept(100_000);
-    Kept other = new Kept(100_000);
+  void purgingDoesNotDependOnRestarts() {
+    Master one = new Master(100_000);
+    Master other = new Master(100_000);
     SplittableRandom random = new SplittableRandom(3);
     long clusterTimeMillis = 0;
     for (int i = 1; i <= 900; i++) {
       clusterTimeMillis +=
           i == 300 ? Limits.REQUEST_RETENTION_MILLIS - 80_000 : random.nextInt(400);
       one.remember(i, clusterTimeMillis);
-      other.startAnew();
+      other.restart();
       other.remember(i, clusterTimeMillis);
       long[] rows = new long[2];
       one.inAnEntry(() -> rows[0] = one.counters.get(Counter.REQUESTS));

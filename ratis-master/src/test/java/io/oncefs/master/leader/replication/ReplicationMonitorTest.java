@@ -15,7 +15,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.PeerStatus;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.master.policy.Liveness;
-import io.oncefs.master.service.World;
+import io.oncefs.master.service.MasterCluster;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkInfo;
@@ -32,13 +32,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicationMonitorTest {
-  /** Answers when the test does. */
+  /** Completes a command only when the test says so. */
   private static final class SlowLog implements CommandLog {
-    private final CommandLog other;
+    private final CommandLog delegate;
     private final List<CompletableFuture<byte[]>> submitted = new ArrayList<>();
 
-    SlowLog(CommandLog other) {
-      this.other = other;
+    SlowLog(CommandLog delegate) {
+      this.delegate = delegate;
     }
 
     @Override
@@ -50,17 +50,17 @@ class ReplicationMonitorTest {
 
     @Override
     public CompletableFuture<Void> linearize() {
-      return other.linearize();
+      return delegate.linearize();
     }
 
     @Override
     public LeaderInfo leaderInfo() {
-      return other.leaderInfo();
+      return delegate.leaderInfo();
     }
 
     @Override
     public LogStatus status() {
-      return other.status();
+      return delegate.status();
     }
 
     @Override
@@ -80,17 +80,17 @@ class ReplicationMonitorTest {
 
     @Override
     public void listen(LeadershipListener listener) {
-      other.listen(listener);
+      delegate.listen(listener);
     }
 
     @Override
     public void close() {}
   }
 
-  private static ReplicationMonitor desk(
+  private static ReplicationMonitor monitor(
       Proposer proposer, TableStore tables, EventLoop loop, Clock clock) {
     return new ReplicationMonitor(
-        World.UPKEEP,
+        MasterCluster.MAINTENANCE,
         proposer,
         new TableViews(tables),
         new Liveness(1, 1, clock.nanos()),
@@ -100,7 +100,7 @@ class ReplicationMonitorTest {
         (chunk, store) -> false);
   }
 
-  /** Each look at it takes a millisecond. */
+  /** Advances by a millisecond on each reading. */
   private static final class SlowClock implements Clock {
     private long nanos;
 
@@ -117,66 +117,67 @@ class ReplicationMonitorTest {
   }
 
   @Test
-  void onASlowMachineAStepLeavesTheLoopToOthersAndGoesOnByItself() {
+  void aSlowStepYieldsTheLoopAndResumes() {
     Fixture state = new Fixture();
     IntStream.rangeClosed(1, 3).forEach(each -> state.register(each, 1));
     for (int i = 0; i < 250; i++) {
       ChunkInfo tail = state.tail(state.create("/" + i), null);
       state.seal(tail.description().chunk(), Fixture.position(2, 10), 1, 2, 3);
     }
-    World world = new World();
-    EventLoop loop = world.host().newLoop("test");
+    MasterCluster cluster = new MasterCluster();
+    EventLoop loop = cluster.host().newLoop("test");
     SlowClock clock = new SlowClock();
     Proposer proposer =
         new Proposer(
             new NodeId("m1"),
-            world.members.get(0),
+            cluster.members.get(0),
             loop,
             clock,
             new MasterMetrics(new MetricRegistry()));
-    ReplicationMonitor desk = desk(proposer, state.tables(), loop, clock);
+    ReplicationMonitor monitor = monitor(proposer, state.tables(), loop, clock);
     clock.nanos += TimeUnit.MINUTES.toNanos(1);
-    desk.tick();
-    assertEquals(0, desk.summary().chunks(), "the round is not through");
-    world.pass(3_000);
-    assertEquals(250, desk.summary().chunks());
+    monitor.tick();
+    assertEquals(0, monitor.summary().chunks(), "the round is incomplete");
+    cluster.advance(3_000);
+    assertEquals(250, monitor.summary().chunks());
   }
 
   @Test
-  void answersToAReignThatIsOverAreNotTakenForThoseOfTheNext() {
-    World world = new World();
-    world.startServer(1, 1);
-    world.lead(2);
-    world.ask(
+  void ignoresResultsFromAnEarlierLeadership() {
+    MasterCluster cluster = new MasterCluster();
+    cluster.startServer(1, 1);
+    cluster.lead(2);
+    cluster.ask(
         2,
-        new MasterRequest.AssignDuty(World.store(1), AdminState.LEAVING, 0),
+        new MasterRequest.AssignDuty(MasterCluster.store(1), AdminState.LEAVING, 0),
         MasterReply.Noted.class);
-    world.quorum.elect(null);
-    SimHost host = world.host();
+    cluster.quorum.elect(null);
+    SimHost host = cluster.host();
     EventLoop loop = host.newLoop("test");
-    SlowLog log = new SlowLog(world.members.get(0));
+    SlowLog log = new SlowLog(cluster.members.get(0));
     Proposer proposer =
         new Proposer(
             new NodeId("m1"), log, loop, host.clock(), new MasterMetrics(new MetricRegistry()));
-    ReplicationMonitor desk = desk(proposer, world.members.get(0).tables(), loop, host.clock());
+    ReplicationMonitor monitor =
+        monitor(proposer, cluster.members.get(0).tables(), loop, host.clock());
     proposer.begin(0);
-    world.pass(3_000);
-    desk.tick();
-    assertEquals(1, log.submitted.size(), "it has left");
+    cluster.advance(3_000);
+    monitor.tick();
+    assertEquals(1, log.submitted.size(), "the decommissioning is proposed");
     proposer.end();
-    desk.end();
+    monitor.end();
     proposer.begin(0);
-    desk.tick();
-    world.pass(3_000);
-    desk.tick();
+    monitor.tick();
+    cluster.advance(3_000);
+    monitor.tick();
     assertEquals(2, log.submitted.size());
     log.submitted.get(0).completeExceptionally(new SubmitOutcomeUnknown("not led", null));
-    world.pass(3_000);
-    desk.tick();
-    assertEquals(2, log.submitted.size(), "the last one is still under way");
+    cluster.advance(3_000);
+    monitor.tick();
+    assertEquals(2, log.submitted.size(), "the last one is still in flight");
     log.submitted.get(1).completeExceptionally(new SubmitOutcomeUnknown("not led", null));
-    world.pass(3_000);
-    desk.tick();
+    cluster.advance(3_000);
+    monitor.tick();
     assertEquals(3, log.submitted.size());
   }
 }

@@ -138,7 +138,7 @@ class EntryCodecTest {
     }
   }
 
-  /** As every change that is newer than format 1 is logged. */
+  /** Every change that is newer than format 1 is logged in this way. */
   @Test
   void aChangeInItsWireEncodingIsRead() {
     var touch = new MasterRequest.Touch(new RequestId(REQUEST.client(), 7), "/a");
@@ -150,7 +150,7 @@ class EntryCodecTest {
     assertEquals(new Command.Change(touch), EntryCodec.decode(entry).command());
   }
 
-  /** An earlier version wrote none of the latter. */
+  /** An older version wrote no start id. */
   @Test
   void aServersRowIsReadWithAndWithoutTheIdOfItsStart() {
     for (Id128 startId : new Id128[] {new Id128(5, 6), null}) {

@@ -35,39 +35,39 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Real quorums in which Ratis as it is would stop for good, or have a leader or a voter that is
- * none.
+ * Tests real quorums in which unguarded Ratis would stall forever, or accept a false leader or
+ * voter.
  */
 @Timeout(60)
 @Tag("long")
 class LeadingTest {
   private static final String SENDS = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
 
-  /** A busy machine is not to bring elections of its own. */
+  /** The timeouts are long enough that a busy machine causes no elections. */
   private static final RaftTiming CALM =
       new RaftTiming(Duration.ofMillis(900), Duration.ofMillis(1_500), Duration.ofSeconds(3));
 
   @TempDir private Path directory;
-  private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
 
   @AfterEach
   void removeFaults() {
-    over.complete(true);
+    finished.complete(true);
     CodeInjectionForTesting.remove(SENDS);
   }
 
-  private TestQuorum of(int size) throws Exception {
+  private TestQuorum startQuorum(int size) throws Exception {
     return TestQuorum.start(size, directory, config -> config.withTiming(CALM));
   }
 
   @Test
-  void whoseSenderHasFailedIsNotLetInAsItIs() throws Exception {
-    try (TestQuorum quorum = of(3)) {
+  void aJoinerWhoseSenderFailedIsNotAdmitted() throws Exception {
+    try (TestQuorum quorum = startQuorum(3)) {
       quorum.submit("before");
       TestNode lost = quorum.followers().get(0);
       lost.kill();
       TestNode joiner = lost.successor(directory.resolve("new"));
-      quorum.put(joiner, lost);
+      quorum.replace(joiner, lost);
       joiner.start();
       AtomicBoolean failed = new AtomicBoolean();
       CodeInjectionForTesting.put(
@@ -99,7 +99,8 @@ class LeadingTest {
             TestQuorum.formatted(
                 3,
                 directory,
-                config -> config.withTiming(first.getAndSet(false) ? CALM : TestQuorum.PATIENT));
+                config ->
+                    config.withTiming(first.getAndSet(false) ? CALM : TestQuorum.NO_ELECTIONS));
         HeldLog disk = new HeldLog(quorum.nodes().get(0))) {
       TestNode stuck = quorum.nodes().get(0);
       quorum.nodes().get(1).start();
@@ -112,32 +113,33 @@ class LeadingTest {
 
       quorum.nodes().get(2).start();
       until(() -> stuck.status().term() > term);
-      disk.goOn();
+      disk.release();
       quorum.submit("after");
       quorum.untilAllHold(List.of("after"));
     }
   }
 
   @Test
-  void aSecondVoterThatEndsWhileItIsLetInVotesWhenItIsBack() throws Exception {
-    try (TestQuorum quorum = of(2)) {
+  void aSecondVoterThatStopsWhileJoiningVotesAfterItsRestart() throws Exception {
+    try (TestQuorum quorum = startQuorum(2)) {
       quorum.submit("before");
       TestNode first = quorum.leader();
       TestNode former = quorum.followers().get(0);
       first.log().changeVoters(Set.of(former.member.id()), List.of()).get();
       former.kill();
       TestNode second = former.successor(directory.resolve("new"));
-      quorum.put(second, former);
+      quorum.replace(second, former);
       second.start();
       long term = first.status().term();
       RaftLog log = first.division().getRaftLog();
       long change = log.getNextIndex();
-      AtomicBoolean letIn = new AtomicBoolean();
+      AtomicBoolean admitted = new AtomicBoolean();
       CodeInjectionForTesting.put(
           SENDS,
           (self, other, sent) -> {
-            // Not by the count of voters: their entry can be sent before they are counted.
-            if (log.getNextIndex() > change && !letIn.getAndSet(true)) {
+            // Watch the log index, because the entry can be sent before the count of voters
+            // changes.
+            if (log.getNextIndex() > change && !admitted.getAndSet(true)) {
               second.kill();
             }
             return false;
@@ -148,7 +150,7 @@ class LeadingTest {
               .changeVoters(
                   Set.of(), List.of(new Voter(second.member.id(), second.member.address())));
       until(() -> !second.isRunning());
-      // It elects itself once more, and logs that there are two.
+      // It elects itself once more, and logs the configuration with two voters.
       until(
           () ->
               first.status().term() > term
@@ -161,8 +163,8 @@ class LeadingTest {
   }
 
   @Test
-  void whoWasElectedGoesOnLeadingWhenItsVotersAreReplaced() throws Exception {
-    try (TestQuorum quorum = of(3)) {
+  void aLeaderKeepsLeadingWhenItsVotersAreReplaced() throws Exception {
+    try (TestQuorum quorum = startQuorum(3)) {
       TestNode leader = quorum.leader();
       List<TestNode> former = quorum.followers();
       for (TestNode each : former) {
@@ -171,7 +173,7 @@ class LeadingTest {
       }
       for (TestNode each : former) {
         TestNode next = each.successor(directory.resolve("after-" + each.member.id()));
-        quorum.put(next, each);
+        quorum.replace(next, each);
         next.start();
         Voter joining = new Voter(next.member.id(), next.member.address());
         leader.log().changeVoters(Set.of(), List.of(joining)).get();
@@ -181,8 +183,8 @@ class LeadingTest {
   }
 
   @Test
-  void whoWonAnEarlierTermDoesNotLeadALaterOne() throws Exception {
-    try (TestQuorum quorum = of(3)) {
+  void theWinnerOfAnEarlierTermDoesNotLeadALaterOne() throws Exception {
+    try (TestQuorum quorum = startQuorum(3)) {
       TestNode late = quorum.followers().get(0);
       quorum.submit("before");
       quorum.untilAllHold(List.of("before"));
@@ -191,14 +193,14 @@ class LeadingTest {
         call(division, "changeToCandidate", true);
         until(() -> hasWonAndWaits(late));
         quorum.killAll(quorum.others(late).toList()).get();
-        // The later election is still under way when the winner of the earlier one goes on.
-        CodeInjectionForTesting.put(SENDS, (self, other, sent) -> over.join());
+        // The later election is still in progress when the winner of the earlier one resumes.
+        CodeInjectionForTesting.put(SENDS, (self, other, sent) -> finished.join());
         long term = division.getInfo().getCurrentTerm();
         call(division, "changeToFollowerAndPersistMetadata", term + 1, false, "a later term");
         call(division, "changeToCandidate", true);
       }
       until(() -> !late.faults.isEmpty());
-      over.complete(true);
+      finished.complete(true);
       assertTrue(late.faults.get(0).contains("no majority has voted"), late.faults::toString);
     }
   }
@@ -210,7 +212,10 @@ class LeadingTest {
         .anyMatch(frame -> frame.getMethodName().equals("changeToLeader"));
   }
 
-  /** What a request or a timeout would do, but on the thread that keeps the winner waiting. */
+  /**
+   * Invokes a transition that a request or timeout would cause, on the thread that blocks the
+   * winner.
+   */
   private static void call(RaftServer.Division division, String name, Object... arguments) {
     Method method =
         Arrays.stream(division.getClass().getDeclaredMethods())

@@ -25,7 +25,7 @@ class VoterChangeTest {
   }
 
   @Test
-  void oneMayComeOrGoOrTakeThePlaceOfOneThatIsNoMore() {
+  void oneVoterMayJoinLeaveOrBeReplacedAtItsAddress() {
     assertTrue(overlap(Set.of()));
     assertTrue(overlap(Set.of(), D));
     assertTrue(overlap(Set.of(C)));
@@ -33,7 +33,7 @@ class VoterChangeTest {
   }
 
   @Test
-  void anyMoreAtOnceCouldMakeTwoLeaders() {
+  void largerChangesCouldElectTwoLeaders() {
     assertFalse(overlap(Set.of(C), D), "a and d, b and c");
     assertFalse(overlap(Set.of(B, C)), "a, b and c");
     assertFalse(overlap(Set.of(), D, new Voter(new NodeId("e"), "e:1")), "a, d and e, b and c");

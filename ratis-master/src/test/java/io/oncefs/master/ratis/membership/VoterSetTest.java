@@ -18,7 +18,7 @@ class VoterSetTest {
   }
 
   @Test
-  void theOtherVotersAreNamedOnlyByAVoterAndWhileTheyAreNotBeingChanged() {
+  void listsTheOthersOnlyForAVoterInAStableConfiguration() {
     assertEquals(
         List.of(new NodeId("b"), new NodeId("c")),
         new VoterSet(peers("a", "b", "c"), peers()).othersIfStable(SELF));

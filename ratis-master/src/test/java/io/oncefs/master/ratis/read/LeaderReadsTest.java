@@ -12,83 +12,84 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class LeaderReadsTest {
-  private final FakeReign reign = new FakeReign();
-  private final List<CompletableFuture<Void>> proofs = new ArrayList<>();
+  private final FakeLeadership leadership = new FakeLeadership();
+  private final List<CompletableFuture<Void>> confirmations = new ArrayList<>();
   private final List<CompletableFuture<Void>> indices = new ArrayList<>();
-  private final LeaderReads reads = new LeaderReads(reign, () -> next(proofs), () -> next(indices));
+  private final LeaderReads reads =
+      new LeaderReads(leadership, () -> next(confirmations), () -> next(indices));
 
-  private static CompletableFuture<Void> next(List<CompletableFuture<Void>> asked) {
+  private static CompletableFuture<Void> next(List<CompletableFuture<Void>> futures) {
     CompletableFuture<Void> future = new CompletableFuture<>();
-    asked.add(future);
+    futures.add(future);
     return future;
   }
 
   @Test
-  void aLeaderThatProvesItAnswersWhatItHasApplied() {
+  void aConfirmedLeaderReadsItsTablesDirectly() {
     var read = reads.read();
     assertFalse(read.isDone());
-    proofs.get(0).complete(null);
+    confirmations.get(0).complete(null);
     assertTrue(read.isDone());
     assertEquals(0, indices.size());
   }
 
   @Test
-  void aReadThatBeganInALostTermIsNotProvenByTheNextOneOfTheSameLeader() {
+  void aConfirmationFromALaterTermDoesNotCompleteARead() {
     var read = reads.read();
-    // Another one led in term 2 and committed two entries that are not applied here yet.
-    reign.term = 3;
-    reign.committed = 12;
-    proofs.get(0).complete(null);
+    // Another node led in term 2, and committed two entries that are not applied here yet.
+    leadership.term = 3;
+    leadership.committed = 12;
+    confirmations.get(0).complete(null);
     assertFalse(read.isDone(), "answered from tables that lack what was acknowledged before");
     assertEquals(1, indices.size());
-    reign.applied = 12;
+    leadership.applied = 12;
     indices.get(0).complete(null);
     assertTrue(read.isDone());
   }
 
   @Test
-  void aLeaderThatHasCommittedNothingInItsTermDoesNotKnowWhatIs() {
-    reign.ready = false;
+  void aLeaderThatWasNotReadyNeedsAReadIndex() {
+    leadership.ready = false;
     var read = reads.read();
-    reign.ready = true;
-    proofs.get(0).complete(null);
+    leadership.ready = true;
+    confirmations.get(0).complete(null);
     assertFalse(read.isDone());
     assertEquals(1, indices.size());
   }
 
   @Test
-  void onlyAReadyLeaderThatHasAppliedAllLeavesTheProofToAReader() {
-    assertEquals(new LeaderInfo(1, reign.others), reads.leaderInfo());
-    reign.committed = 11;
+  void onlyAReadyAndCurrentLeaderReturnsLeaderInfo() {
+    assertEquals(new LeaderInfo(1, leadership.others), reads.leaderInfo());
+    leadership.committed = 11;
     assertNull(reads.leaderInfo());
-    reign.applied = 11;
-    reign.ready = false;
+    leadership.applied = 11;
+    leadership.ready = false;
     assertNull(reads.leaderInfo());
-    reign.ready = true;
-    reign.others = null;
+    leadership.ready = true;
+    leadership.others = null;
     assertNull(reads.leaderInfo());
-    assertEquals(List.of(), proofs);
+    assertEquals(List.of(), confirmations);
   }
 
   @Test
-  void whatWasSeenInTwoTermsIsNoReign() {
-    reign.meanwhile = () -> reign.term = 3;
+  void returnsNoLeaderInfoIfTheTermChanges() {
+    leadership.onOtherVoters = () -> leadership.term = 3;
     assertNull(reads.leaderInfo());
   }
 
   @Test
-  void whatIsCommittedAndNotAppliedIsWaitedFor() {
-    reign.committed = 11;
+  void waitsForCommittedEntriesToBeApplied() {
+    leadership.committed = 11;
     var read = reads.read();
-    proofs.get(0).complete(null);
+    confirmations.get(0).complete(null);
     assertFalse(read.isDone());
     assertEquals(1, indices.size());
   }
 
   @Test
-  void aProofThatFailsFailsTheRead() {
+  void aFailedConfirmationFailsTheRead() {
     var read = reads.read();
-    proofs.get(0).completeExceptionally(new IllegalStateException("does not lead any more"));
+    confirmations.get(0).completeExceptionally(new IllegalStateException("does not lead any more"));
     assertTrue(read.isCompletedExceptionally());
     assertEquals(0, indices.size());
   }

@@ -29,8 +29,8 @@ class ReadIndexCheckTest {
 
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
-  private final AskedVoters voters = new AskedVoters();
-  private final ReadIndexCheck proof =
+  private final FakeVoters voters = new FakeVoters();
+  private final ReadIndexCheck check =
       new ReadIndexCheck(voters, host.clock(), host.newLoop("proof"), Duration.ofSeconds(2));
 
   private static List<RaftPeer> peers(int from, int to) {
@@ -40,7 +40,7 @@ class ReadIndexCheckTest {
   }
 
   private CompletableFuture<Void> begin(int others) {
-    return proof.begin(SELF, new VoterSet(peers(0, others), List.of()), TERM);
+    return check.begin(SELF, new VoterSet(peers(0, others), List.of()), TERM);
   }
 
   private void runFor(long nanos) {
@@ -52,105 +52,105 @@ class ReadIndexCheckTest {
   }
 
   @Test
-  void oneOfTwoIsEnoughAndTheOneThatAnsweredLastIsAskedFirst() {
+  void asksOnlyTheVoterThatRepliedLast() {
     CompletableFuture<Void> first = begin(2);
     assertEquals(List.of("m1"), voters.names());
-    voters.question("m1").term.accept(TERM);
+    voters.lastRequest("m1").term.accept(TERM);
     assertTrue(first.isDone());
 
-    voters.questions.clear();
+    voters.requests.clear();
     CompletableFuture<Void> second = begin(2);
     runFor(11 * MILLIS);
-    voters.question("m2").term.accept(TERM);
+    voters.lastRequest("m2").term.accept(TERM);
     assertTrue(second.isDone());
 
-    voters.questions.clear();
+    voters.requests.clear();
     CompletableFuture<Void> third = begin(2);
     assertEquals(List.of("m2"), voters.names());
     assertFalse(third.isDone());
   }
 
   @Test
-  void whenTheOneThatIsAskedSaysNothingTheOtherIsAskedInTenMilliseconds() {
+  void asksTheOtherVoterAfterTenMillisecondsOfSilence() {
     CompletableFuture<Void> read = begin(2);
     runFor(11 * MILLIS);
     assertEquals(List.of("m1", "m2"), voters.names());
-    voters.question("m2").term.accept(TERM);
+    voters.lastRequest("m2").term.accept(TERM);
     assertTrue(read.isDone());
   }
 
   @Test
-  void oneThatIsPausedCostsOneReadAMomentAndTheLaterOnesNothing() {
+  void aPausedVoterDelaysOnlyOneRead() {
     assertFalse(begin(2).isDone());
-    voters.question("m1").term.accept(TERM);
+    voters.lastRequest("m1").term.accept(TERM);
     for (int i = 0; i < 100; i++) {
-      voters.questions.clear();
+      voters.requests.clear();
       CompletableFuture<Void> read = begin(2);
       runFor(i == 0 ? 11 * MILLIS : MILLIS);
       assertEquals(i == 0 ? List.of("m1", "m2") : List.of("m2"), voters.names());
-      voters.question("m2").term.accept(TERM);
+      voters.lastRequest("m2").term.accept(TERM);
       assertTrue(read.isDone());
     }
   }
 
   @Test
-  void whenTheOneThatIsAskedIsGoneTheOtherIsAskedAtOnce() {
+  void asksTheOtherVoterImmediatelyAfterAFailure() {
     CompletableFuture<Void> read = begin(2);
-    voters.question("m1").noAnswer.run();
+    voters.lastRequest("m1").noAnswer.run();
     assertEquals(List.of("m1", "m2"), voters.names());
-    voters.question("m2").term.accept(TERM);
+    voters.lastRequest("m2").term.accept(TERM);
     assertTrue(read.isDone());
   }
 
   @Test
-  void oneThatCannotBeAskedIsNoHelpAndTheOtherIsAskedAtOnce() {
-    voters.unaskable = "m1";
+  void asksTheOtherVoterImmediatelyIfACallThrows() {
+    voters.throwsFor = "m1";
     CompletableFuture<Void> read = begin(2);
     assertEquals(List.of("m2"), voters.names());
-    voters.question("m2").term.accept(TERM);
+    voters.lastRequest("m2").term.accept(TERM);
     assertTrue(read.isDone());
   }
 
   @Test
-  void whereNobodyCanBeAskedTheProofFailsInTimeAndTheNextOneIsAsGoodAsEver() {
-    voters.unaskable = "m1";
+  void failsAtTheDeadlineIfAllCallsThrowAndThenRecovers() {
+    voters.throwsFor = "m1";
     CompletableFuture<Void> read = begin(1);
     runFor(3_000 * MILLIS);
     assertTrue(read.isCompletedExceptionally());
 
-    voters.unaskable = "";
+    voters.throwsFor = "";
     CompletableFuture<Void> next = begin(2);
     runFor(11 * MILLIS);
     assertEquals(List.of("m1", "m2"), voters.names());
-    voters.question("m2").term.accept(TERM);
+    voters.lastRequest("m2").term.accept(TERM);
     assertTrue(next.isDone());
   }
 
   @Test
-  void oneThatIsInALaterTermProvesNothing() {
+  void aVoterInALaterTermConfirmsNothing() {
     CompletableFuture<Void> read = begin(2);
-    voters.question("m1").term.accept(TERM + 1);
+    voters.lastRequest("m1").term.accept(TERM + 1);
     assertFalse(read.isDone());
-    voters.question("m2").term.accept(TERM + 1);
+    voters.lastRequest("m2").term.accept(TERM + 1);
     runFor(100 * MILLIS);
     assertFalse(read.isDone());
     assertTrue(voters.names().size() > 2, "they are asked again");
   }
 
   @Test
-  void anAnswerToAnEarlierQuestionIsNeverCounted() {
+  void ignoresAReplyToAnEarlierCheck() {
     CompletableFuture<Void> first = begin(2);
-    AskedVoters.Question late = voters.question("m1");
+    FakeVoters.Request late = voters.lastRequest("m1");
     runFor(11 * MILLIS);
-    voters.question("m2").term.accept(TERM);
+    voters.lastRequest("m2").term.accept(TERM);
     assertTrue(first.isDone());
 
     CompletableFuture<Void> second = begin(2);
     late.term.accept(TERM);
     assertFalse(second.isDone(), "it was given before this read came");
-    voters.questions.clear();
+    voters.requests.clear();
     runFor(11 * MILLIS);
-    voters.question("m1").term.accept(TERM);
+    voters.lastRequest("m1").term.accept(TERM);
     assertTrue(second.isDone());
   }
 
@@ -158,14 +158,14 @@ class ReadIndexCheckTest {
   void ofFourOthersTwoAreAskedAndBothHaveToAgree() {
     CompletableFuture<Void> read = begin(4);
     assertEquals(List.of("m1", "m2"), voters.names());
-    voters.question("m2").term.accept(TERM);
+    voters.lastRequest("m2").term.accept(TERM);
     assertFalse(read.isDone());
     runFor(11 * MILLIS);
     assertEquals(List.of("m1", "m2", "m3", "m4"), voters.names());
-    voters.question("m4").term.accept(TERM);
+    voters.lastRequest("m4").term.accept(TERM);
     assertTrue(read.isDone());
 
-    voters.questions.clear();
+    voters.requests.clear();
     CompletableFuture<Void> next = begin(4);
     assertEquals(List.of("m4", "m2"), voters.names());
     assertFalse(next.isDone());
@@ -173,22 +173,22 @@ class ReadIndexCheckTest {
 
   @Test
   void whileVotersAreReplacedAMajorityOfBothSetsHasToAgree() {
-    CompletableFuture<Void> read = proof.begin(SELF, new VoterSet(peers(0, 2), peers(2, 4)), TERM);
+    CompletableFuture<Void> read = check.begin(SELF, new VoterSet(peers(0, 2), peers(2, 4)), TERM);
     runFor(11 * MILLIS);
-    voters.question("m1").term.accept(TERM);
-    voters.question("m2").term.accept(TERM);
-    assertFalse(read.isDone(), "of those before only one agrees");
-    voters.question("m4").term.accept(TERM);
+    voters.lastRequest("m1").term.accept(TERM);
+    voters.lastRequest("m2").term.accept(TERM);
+    assertFalse(read.isDone(), "only one of the previous voters agrees");
+    voters.lastRequest("m4").term.accept(TERM);
     assertTrue(read.isDone());
   }
 
   @Test
-  void aMajorityThatStaysSilentFailsIt() {
+  void failsIfAMajorityStaysSilent() {
     CompletableFuture<Void> read = begin(2);
     runFor(11 * MILLIS);
     for (int i = 0; i < 200 && !read.isDone(); i++) {
-      List<AskedVoters.Question> asked = List.copyOf(voters.questions);
-      voters.questions.clear();
+      List<FakeVoters.Request> asked = List.copyOf(voters.requests);
+      voters.requests.clear();
       asked.forEach(each -> each.noAnswer.run());
       runFor(21 * MILLIS);
     }
@@ -196,51 +196,51 @@ class ReadIndexCheckTest {
   }
 
   @Test
-  void oneThatLostItsTermFailsIt() {
+  void failsWhenLeadershipIsLost() {
     CompletableFuture<Void> read = begin(2);
-    proof.lost();
+    check.lost();
     runFor(MILLIS);
     assertTrue(read.isCompletedExceptionally());
-    voters.question("m1").term.accept(TERM);
+    voters.lastRequest("m1").term.accept(TERM);
     assertTrue(read.isCompletedExceptionally());
   }
 
   @Test
-  void whenNobodyReadsNothingTicks() {
+  void stopsItsTimerWithoutReads() {
     CompletableFuture<Void> read = begin(2);
-    voters.question("m1").term.accept(TERM);
+    voters.lastRequest("m1").term.accept(TERM);
     assertTrue(read.isDone());
     runFor(100 * MILLIS);
-    assertFalse(scheduler.step(), "a timer without end");
+    assertFalse(scheduler.step(), "the timer must stop");
   }
 
-  /** Notes what they are asked; the test answers. */
-  private static final class AskedVoters implements PeerCalls {
-    private final List<Question> questions = new ArrayList<>();
-    private String unaskable = "";
+  /** Records the requests to the voters, so that the test can answer them. */
+  private static final class FakeVoters implements PeerCalls {
+    private final List<Request> requests = new ArrayList<>();
+    private String throwsFor = "";
 
-    private record Question(String node, LongConsumer term, Runnable noAnswer) {}
+    private record Request(String node, LongConsumer term, Runnable noAnswer) {}
 
     @Override
     public void ask(
-        NodeId node, String logAddress, Consumer<PeerStatus> answer, Consumer<Failure> silence) {
-      if (node.value().equals(unaskable)) {
+        NodeId node, String logAddress, Consumer<PeerStatus> answer, Consumer<Failure> onFailure) {
+      if (node.value().equals(throwsFor)) {
         throw new IllegalStateException("on purpose");
       }
-      questions.add(
-          new Question(
+      requests.add(
+          new Request(
               node.value(),
               term -> answer.accept(PeerStatus.ofTerm(term)),
-              () -> silence.accept(Failure.NO_ANSWER)));
+              () -> onFailure.accept(Failure.NO_ANSWER)));
     }
 
     List<String> names() {
-      return questions.stream().map(Question::node).toList();
+      return requests.stream().map(Request::node).toList();
     }
 
-    /** The last one this voter was asked. */
-    Question question(String node) {
-      return questions.stream()
+    /** Returns the last request to this voter. */
+    Request lastRequest(String node) {
+      return requests.stream()
           .filter(each -> each.node().equals(node))
           .reduce((earlier, later) -> later)
           .orElseThrow(() -> new AssertionError(node + " was not asked: " + names()));

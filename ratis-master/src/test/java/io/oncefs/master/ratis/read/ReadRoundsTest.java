@@ -56,7 +56,7 @@ class ReadRoundsTest {
   }
 
   @Test
-  void aRoundThatCannotEvenBeginFailsItsReadsAndHoldsUpNoOther() {
+  void aRoundThatThrowsFailsOnlyItsOwnReads() {
     List<Boolean> broken = new ArrayList<>(List.of(true, true));
     ReadRounds fragile =
         new ReadRounds(
@@ -80,7 +80,7 @@ class ReadRoundsTest {
   }
 
   @Test
-  void afterTheEndNothingWaitsForEver() {
+  void endFailsWaitingAndLaterReads() {
     var first = reads.join();
     var second = reads.join();
     reads.end(new IllegalStateException("closed"));

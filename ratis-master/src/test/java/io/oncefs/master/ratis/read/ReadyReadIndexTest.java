@@ -7,41 +7,41 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ReadyReadIndexTest {
-  private final FakeReign reign = new FakeReign();
+  private final FakeLeadership leadership = new FakeLeadership();
   private final CompletableFuture<Long> index = new CompletableFuture<>();
-  private int asked;
+  private int calls;
 
   private CompletableFuture<Long> ask() {
     return ReadyReadIndex.ask(
-        reign,
+        leadership,
         () -> {
-          asked++;
+          calls++;
           return index;
         });
   }
 
   @Test
-  void aLeaderThatIsReadyPassesOnWhatRatisGives() {
-    CompletableFuture<Long> given = ask();
+  void aReadyLeaderReturnsTheIndexFromRatis() {
+    CompletableFuture<Long> result = ask();
     index.complete(10L);
-    assertEquals(10L, given.join());
+    assertEquals(10L, result.join());
   }
 
   @Test
-  void aLeaderThatIsReadyOnlyAfterwardsGivesNoIndexOfBefore() {
-    reign.ready = false;
-    CompletableFuture<Long> given = ask();
-    reign.ready = true;
+  void failsIfTheLeaderWasNotReadyAtTheStart() {
+    leadership.ready = false;
+    CompletableFuture<Long> result = ask();
+    leadership.ready = true;
     index.complete(10L);
-    assertTrue(given.isCompletedExceptionally());
-    assertEquals(0, asked, "whatever Ratis noted was noted too early");
+    assertTrue(result.isCompletedExceptionally());
+    assertEquals(0, calls, "Ratis would return an index that is too old");
   }
 
   @Test
-  void anIndexOfALaterTermMayBeOneOfBeforeItWasReady() {
-    CompletableFuture<Long> given = ask();
-    reign.term = 3;
+  void failsIfTheTermChanges() {
+    CompletableFuture<Long> result = ask();
+    leadership.term = 3;
     index.complete(10L);
-    assertTrue(given.isCompletedExceptionally());
+    assertTrue(result.isCompletedExceptionally());
   }
 }

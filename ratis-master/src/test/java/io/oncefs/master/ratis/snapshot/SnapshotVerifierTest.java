@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Test;
 class SnapshotVerifierTest {
   private final Queue<Runnable> checks = new ArrayDeque<>();
   private final ManualClock clock = new ManualClock();
-  private final SnapshotVerifier tables =
+  private final SnapshotVerifier verifier =
       new SnapshotVerifier(() -> {}, checks::add, clock, new FailOnFault());
 
   @Test
-  void aSenderDoesNotWaitForTheEndOfACheckWhichIsGoodForAMinute() {
-    assertFalse(tables.isVerified());
-    assertFalse(tables.isVerified());
+  void doesNotBlockOnACheckAndCachesItForAMinute() {
+    assertFalse(verifier.isVerified());
+    assertFalse(verifier.isVerified());
     checks.remove().run();
     assertTrue(checks.isEmpty());
-    assertTrue(tables.isVerified());
+    assertTrue(verifier.isVerified());
     clock.advance(TimeUnit.MINUTES.toNanos(1));
-    assertFalse(tables.isVerified());
+    assertFalse(verifier.isVerified());
     checks.remove().run();
-    assertTrue(tables.isVerified());
+    assertTrue(verifier.isVerified());
   }
 }

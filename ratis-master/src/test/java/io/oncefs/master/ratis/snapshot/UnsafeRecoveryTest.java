@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a survivor's log holds beyond its tables, after the others were lost. */
+/** Tests the recovery from one surviving master's log, and backups. */
 @Timeout(60)
 class UnsafeRecoveryTest {
   private static final int COMMANDS = 50;
@@ -40,7 +40,7 @@ class UnsafeRecoveryTest {
   @TempDir private Path directory;
 
   @Test
-  void commandsThatShareAnEntryAreAllThereAgain() throws Exception {
+  void replaysAllCommandsOfABatchedEntry() throws Exception {
     List<String> commands;
     try (TestQuorum quorum = TestQuorum.start(1, directory, UnaryOperator.identity())) {
       TestNode node = quorum.leader();
@@ -52,32 +52,32 @@ class UnsafeRecoveryTest {
       assertTrue(node.position().index() < COMMANDS, "none shared an entry");
       commands = node.commands();
     }
-    Path left = directory.resolve("m0");
-    DurableFiles.deleteTree(left.resolve("tables"));
-    MasterStorage remains = UnsafeRecovery.openCopy(left);
-    try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
-      new UnsafeRecovery(remains, tables, TestNode.applier(tables, () -> {})).replay();
+    Path source = directory.resolve("m0");
+    DurableFiles.deleteTree(source.resolve("tables"));
+    MasterStorage survivor = UnsafeRecovery.openCopy(source);
+    try (TableStore tables = RocksTables.open(survivor.tables(), RocksMemory.small())) {
+      new UnsafeRecovery(survivor, tables, TestNode.applier(tables, () -> {})).replay();
       assertEquals(commands, TestNode.commands(tables));
     }
   }
 
   @Test
-  void halfAnEntryThatAPowerCutLeftIsLeftOut() throws Exception {
+  void dropsATornEntry() throws Exception {
     try (TestQuorum quorum = TestQuorum.start(1, directory, UnaryOperator.identity())) {
       quorum.submit("c");
     }
-    MasterStorage remains = UnsafeRecovery.openCopy(directory.resolve("m0"));
-    Path current = remains.raftGroup().resolve("current");
-    UnsyncedLog log = UnsyncedLog.behind(current, 2 * UnsyncedLog.PAGE);
+    MasterStorage survivor = UnsafeRecovery.openCopy(directory.resolve("m0"));
+    Path current = survivor.raftGroup().resolve("current");
+    UnsyncedLog log = UnsyncedLog.appendTo(current, 2 * UnsyncedLog.PAGE);
     Files.write(LogRange.open(current).orElseThrow(), log.withoutLastPage().bytes());
-    try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
-      new UnsafeRecovery(remains, tables, TestNode.applier(tables, () -> {})).replay();
+    try (TableStore tables = RocksTables.open(survivor.tables(), RocksMemory.small())) {
+      new UnsafeRecovery(survivor, tables, TestNode.applier(tables, () -> {})).replay();
       assertEquals(List.of("c"), TestNode.commands(tables));
     }
   }
 
   @Test
-  void aBackupIsMadeAgainButNotInThePlaceOfOneOfAnotherCluster() throws Exception {
+  void aBackupReplacesAnEarlierOneUnlessThatIsOfAnotherCluster() throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     try (TestQuorum quorum = TestQuorum.start(1, directory, UnaryOperator.identity())) {
       quorum.submit("c");
@@ -97,7 +97,7 @@ class UnsafeRecoveryTest {
   }
 
   @Test
-  void aSnapshotWithABadBlockIsNoBackupAndLeavesTheOneBefore() throws IOException {
+  void aCorruptSnapshotFailsTheBackupAndKeepsTheEarlierOne() throws IOException {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     MasterStorage master = withASnapshotAt(5);
     Path copy = backUp(master.directory(), backups);
@@ -116,27 +116,27 @@ class UnsafeRecoveryTest {
   }
 
   @Test
-  void aLogThatLacksAFileInItsMiddleIsRefused() throws IOException {
-    MasterStorage remains = withASnapshotAt(5);
-    Path current = remains.raftGroup().resolve("current");
+  void refusesALogWithAMissingSegment() throws IOException {
+    MasterStorage survivor = withASnapshotAt(5);
+    Path current = survivor.raftGroup().resolve("current");
     UnsyncedLog.of(current.resolve("log_6-6"), 1, 6, 1);
     UnsyncedLog.of(current.resolve("log_inprogress_8"), 1, 8, 1);
-    try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
-      UnsafeRecovery salvage =
-          new UnsafeRecovery(remains, tables, TestNode.applier(tables, () -> {}));
-      StorageRefused refused = assertThrows(StorageRefused.class, salvage::replay);
+    try (TableStore tables = RocksTables.open(survivor.tables(), RocksMemory.small())) {
+      UnsafeRecovery recovery =
+          new UnsafeRecovery(survivor, tables, TestNode.applier(tables, () -> {}));
+      StorageRefused refused = assertThrows(StorageRefused.class, recovery::replay);
       assertEquals(StorageRefused.Reason.LOG_DAMAGED, refused.reason());
       assertEquals(6, tables.applied().index());
     }
   }
 
-  /** The directory of a master that has nothing else. */
+  /** Creates a master directory that holds only a snapshot. */
   private MasterStorage withASnapshotAt(long index) throws IOException {
     Path master = directory.resolve("master");
     try (TableStore tables = RocksTables.open(directory.resolve("tables"), RocksMemory.small())) {
       AppliedPosition position = new AppliedPosition(1, index);
       CommandApplier applier = TestNode.applier(tables, () -> {});
-      // Most of the table file, however that is compressed.
+      // Random bytes do not compress, so they fill most of the table file.
       byte[] command = new byte[1 << 16];
       new Random(1).nextBytes(command);
       tables.apply(position, () -> applier.apply(position, command));

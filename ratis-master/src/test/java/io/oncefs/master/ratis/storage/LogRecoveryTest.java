@@ -32,13 +32,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node whose files are tampered with while it is down. */
+/** Tests a node whose files are damaged while it is down. */
 @Timeout(60)
 @Tag("long")
 class LogRecoveryTest {
   private static final RaftSizes SMALL_FILES = new RaftSizes(1 << 16, 4096, 1 << 20, 256, 1 << 20);
 
-  /** What the node left behind; each test works on a copy. */
+  /** The directory of the stopped node. Each test works on a copy. */
   @TempDir private static Path original;
 
   private static RatisConfig config;
@@ -74,7 +74,7 @@ class LogRecoveryTest {
         Files.copy(path, directory.resolve("m0").resolve(from.relativize(path)));
       }
     }
-    node = new TestNode(config, directory.resolve("m0"), TestQuorum.NOBODY);
+    node = new TestNode(config, directory.resolve("m0"), TestQuorum.NO_PEERS);
     commands.addAll(before);
   }
 
@@ -175,7 +175,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void aLogThatEndsBeforeTheSnapshotWhichArrivedIsBegunAnew(@TempDir Path aside) throws Exception {
+  void discardsALogThatEndsBeforeAReceivedSnapshot(@TempDir Path aside) throws Exception {
     Path current = raft().resolve("current");
     DurableFiles.copyTree(current, aside.resolve("current"));
     assertEverythingIsThere();
@@ -216,7 +216,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void notToKnowWhoVotesIsRefused() throws Exception {
+  void refusesToStartWithUnknownVoters() throws Exception {
     Files.delete(raft().resolve("voters"));
     Path voters = raft().resolve("current").resolve("raft-meta.conf");
     byte[] before = Files.readAllBytes(voters);
@@ -244,7 +244,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void whoForgotItsVoteGoesOnInATermInWhichItNeverVoted() throws Exception {
+  void aMasterThatLostItsVoteSkipsToAnUnusedTerm() throws Exception {
     Path vote = raft().resolve("current").resolve("raft-meta");
     for (String text : List.of("", "votedFor=m1\n", "term=\nvotedFor=\n", "term=3", "\\u00zz")) {
       long term = node.isRunning() ? node.log().peerStatus().term() : 1;
@@ -280,33 +280,33 @@ class LogRecoveryTest {
     assertRefused(Reason.LOG_DAMAGED);
   }
 
-  /** An entry of three pages, which this master had not synced when power failed. */
+  /** Appends an entry of three pages that was not synced before a power failure. */
   private UnsyncedLog unsynced() throws IOException {
-    return UnsyncedLog.behind(raft().resolve("current"), 2 * UnsyncedLog.PAGE + 1_000);
+    return UnsyncedLog.appendTo(raft().resolve("current"), 2 * UnsyncedLog.PAGE + 1_000);
   }
 
-  private void leave(UnsyncedLog log) throws IOException {
+  private void writeSegment(UnsyncedLog log) throws IOException {
     Files.write(LogRange.open(raft().resolve("current")).orElseThrow(), log.bytes());
   }
 
   @Test
-  void anEntryWhoseBeginningNeverReachedTheDiskIsLeftOut() throws Exception {
-    leave(unsynced().withoutFirstPage());
+  void dropsAnEntryWhoseStartWasNotWritten() throws Exception {
+    writeSegment(unsynced().withoutFirstPage());
     assertEverythingIsThere();
   }
 
   @Test
-  void anEntryWhoseEndNeverReachedTheDiskIsLeftOut() throws Exception {
-    leave(unsynced().withoutLastPage());
+  void dropsAnEntryWhoseEndWasNotWritten() throws Exception {
+    writeSegment(unsynced().withoutLastPage());
     assertEverythingIsThere();
   }
 
-  /** A batch that was torn looks the same as damage to an entry that was acknowledged. */
+  /** A torn batch looks the same as damage to an acknowledged entry. */
   @Test
-  void aHoleBeforeAWholeEntryIsRefusedAndNothingIsCut() throws Exception {
+  void refusesAHoleBeforeAnIntactEntryAndTruncatesNothing() throws Exception {
     Path current = node.raftGroup().resolve("current");
-    int begin = UnsyncedLog.behind(current, 3 * UnsyncedLog.PAGE).begin();
-    byte[] batch = UnsyncedLog.behind(current, 100).bytes();
+    int begin = UnsyncedLog.appendTo(current, 3 * UnsyncedLog.PAGE).begin();
+    byte[] batch = UnsyncedLog.appendTo(current, 100).bytes();
     Arrays.fill(batch, begin, begin + UnsyncedLog.PAGE, (byte) 0);
     Path file = Files.write(LogRange.open(current).orElseThrow(), batch);
     assertRefused(Reason.LOG_DAMAGED);
@@ -316,12 +316,12 @@ class LogRecoveryTest {
   @Test
   void aFlippedBitInTheLastEntryIsRefused() throws Exception {
     UnsyncedLog log = unsynced();
-    leave(log.withAFlippedBit(log.end() * Byte.SIZE - UnsyncedLog.PAGE));
+    writeSegment(log.withAFlippedBit(log.end() * Byte.SIZE - UnsyncedLog.PAGE));
     assertRefused(Reason.LOG_DAMAGED);
   }
 
   @Test
-  void aClosedFileOfTheLogThatIsDamagedOrCutIsRefused() throws Exception {
+  void refusesADamagedOrTruncatedClosedSegment() throws Exception {
     Path closed = files(raft().resolve("current"), "log_*-*").get(0);
     byte[] bytes = Files.readAllBytes(closed);
     byte[] flipped = bytes.clone();
@@ -342,7 +342,7 @@ class LogRecoveryTest {
         new TestNode(
             RatisConfig.standard(quorumOf(node.member), node.member),
             directory.resolve("twin"),
-            TestQuorum.NOBODY);
+            TestQuorum.NO_PEERS);
     twin.format();
     LogStartFailed failed = assertThrows(LogStartFailed.class, twin::start);
     assertTrue(

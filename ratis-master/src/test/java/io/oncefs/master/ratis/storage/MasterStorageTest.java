@@ -58,7 +58,7 @@ class MasterStorageTest {
   }
 
   @Test
-  void whatWasFormattedOpens() throws IOException {
+  void opensAFormattedDirectory() throws IOException {
     MasterIdentity identity = format();
     assertEquals(
         new MasterIdentity(
@@ -77,7 +77,7 @@ class MasterStorageTest {
   }
 
   @Test
-  void whatAFullDiskLeavesOfAFormatKeepsNobodyFromTheNext() throws IOException {
+  void aFailedFormatCanBeRepeated() throws IOException {
     MasterIdentity identity = format();
     DurableFiles.deleteTree(directory());
     assertThrows(
@@ -99,7 +99,7 @@ class MasterStorageTest {
   }
 
   @Test
-  void nothingIsFormattedOverSomething() throws IOException {
+  void refusesToFormatANonEmptyDirectory() throws IOException {
     Files.createDirectories(directory());
     Files.writeString(directory().resolve("notes.txt"), "mine");
     assertRefused(Reason.NOT_EMPTY, this::format);
@@ -155,7 +155,7 @@ class MasterStorageTest {
   }
 
   @Test
-  void oneThatReplacesAnotherHasAnIdNobodyHadAndNoVoteOfItsOwn() throws IOException {
+  void aReplacementHasANewIdAndNoInitialVoters() throws IOException {
     MasterIdentity identity =
         MasterStorage.formatJoiner(
             directory(), CLUSTER, QUORUM.group(), SELF.address(), new Id128(0xabcdL << 48, 1));
@@ -166,7 +166,7 @@ class MasterStorageTest {
   }
 
   @Test
-  void theFirstVotersAreThoseItWasMadeWithWhateverAServerIsStartedWith() throws IOException {
+  void theInitialVotersDoNotDependOnTheConfiguration() throws IOException {
     format();
     MasterQuorum alone = MasterQuorum.of(CLUSTER, List.of(SELF.address()));
     MasterStorage storage = MasterStorage.open(directory(), alone, SELF);
@@ -174,7 +174,7 @@ class MasterStorageTest {
   }
 
   @Test
-  void aDirectoryOfAnEarlierVersionIsKnownByTheIdThatGoesWithItsAddress() throws IOException {
+  void identifiesAnOlderDirectoryByTheIdDerivedFromItsAddress() throws IOException {
     format();
     Path meta = directory().resolve("meta.properties");
     List<String> lines = Files.readAllLines(meta);

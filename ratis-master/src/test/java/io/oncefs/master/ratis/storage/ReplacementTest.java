@@ -38,9 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A master whose disk is gone, and the one that takes its place; a master that is sent a snapshot.
- */
+/** Tests the replacement of a master that has lost its disk, and the transfer of snapshots. */
 @Timeout(90)
 @Tag("long")
 public class ReplacementTest {
@@ -67,7 +65,7 @@ public class ReplacementTest {
     for (int i = 0; i < count; i++) {
       String command = commands.size() + filler;
       commands.add(command);
-      // An entry each: those that wait together would share one.
+      // Submit one at a time, because concurrent commands would share an entry.
       quorum.submit(command);
     }
   }
@@ -89,7 +87,7 @@ public class ReplacementTest {
   }
 
   @Test
-  void aMasterThatLostItsDiskIsReplacedByOneThatKnowsNothingUntilItIsLetIn() throws Exception {
+  void aReplacementReceivesNothingUntilItIsAdmitted() throws Exception {
     try (TestQuorum quorum = purging()) {
       TestNode lost = quorum.followers().get(0);
       submit(quorum, 50);
@@ -99,10 +97,10 @@ public class ReplacementTest {
       TestNode leader = quorum.leader();
 
       TestNode successor = lost.successor(directory.resolve("new"));
-      quorum.put(successor, lost);
+      quorum.replace(successor, lost);
       long silentBefore = peer(leader, lost.member.id()).lastContactMs();
       successor.start();
-      // What the leader sends to the lost one arrives at its successor, who must not take it.
+      // Messages for the lost master arrive at its replacement, which must reject them.
       until(() -> peer(leader, lost.member.id()).lastContactMs() > silentBefore + 1_000);
       submit(quorum, 20);
       assertEquals(AppliedPosition.NOTHING, successor.position());
@@ -114,7 +112,7 @@ public class ReplacementTest {
       assertEquals(3, leader.status().voters());
       change(leader, Set.of(lost.member.id()), List.of(voter(successor)));
 
-      // Its vote and its copy count now: with another one gone, two of three go on.
+      // The replacement now counts, so two of three make progress while another one is down.
       TestNode other =
           quorum.followers().stream().filter(n -> n != successor).findAny().orElseThrow();
       other.kill();
@@ -130,24 +128,24 @@ public class ReplacementTest {
   }
 
   @Test
-  void aChangeOfVotersIsRefusedByFollowersAndUndoneIfTheNewOneDoesNotCome() throws Exception {
+  void aChangeOfVotersNeedsTheLeaderAndIsUndoneIfTheJoinerIsAbsent() throws Exception {
     try (TestQuorum quorum = purging()) {
       TestNode leader = quorum.leader();
       TestNode follower = quorum.followers().get(0);
-      Voter nobody = new Voter(new NodeId("m-nobody"), TestQuorum.freeAddresses(1).get(0));
+      Voter absentVoter = new Voter(new NodeId("m-nobody"), TestQuorum.freeAddresses(1).get(0));
       assertInstanceOf(
-          NotLeader.class, failureOf(follower.log().changeVoters(Set.of(), List.of(nobody))));
+          NotLeader.class, failureOf(follower.log().changeVoters(Set.of(), List.of(absentVoter))));
       Set<NodeId> all = Set.copyOf(quorum.nodes().stream().map(n -> n.member.id()).toList());
       assertInstanceOf(VotersRefused.class, failureOf(leader.log().changeVoters(all, List.of())));
-      var elsewhere = leader.log().changeVoters(Set.of(follower.member.id()), List.of(nobody));
+      var elsewhere = leader.log().changeVoters(Set.of(follower.member.id()), List.of(absentVoter));
       assertInstanceOf(VotersRefused.class, failureOf(elsewhere));
-      var waiting = leader.log().changeVoters(Set.of(), List.of(nobody));
-      var again = leader.log().changeVoters(Set.of(), List.of(nobody));
+      var waiting = leader.log().changeVoters(Set.of(), List.of(absentVoter));
+      var repeated = leader.log().changeVoters(Set.of(), List.of(absentVoter));
       var other = leader.log().changeVoters(Set.of(follower.member.id()), List.of());
       assertInstanceOf(VotersChanging.class, failureOf(other));
       submit(quorum, 20);
       assertInstanceOf(LogUnavailable.class, failureOf(waiting));
-      assertSame(failureOf(waiting), failureOf(again));
+      assertSame(failureOf(waiting), failureOf(repeated));
       assertEquals(3, leader.status().voters());
       submit(quorum, 20);
       quorum.untilAllHold(commands);
@@ -155,13 +153,13 @@ public class ReplacementTest {
   }
 
   @Test
-  void whoWasLetInIsKnownAsAFormerVoterAfterItWasTakenOut() throws Exception {
+  void aRemovedVoterKnowsThatItWasAVoter() throws Exception {
     try (TestQuorum quorum = purging()) {
       submit(quorum, 20);
       TestNode lost = quorum.followers().get(0);
       lost.kill();
       TestNode successor = lost.successor(directory.resolve("new"));
-      quorum.put(successor, lost);
+      quorum.replace(successor, lost);
       successor.start();
       assertFalse(MasterStorage.wasVoter(successor.directory()));
       TestNode leader = quorum.leader();
@@ -173,23 +171,23 @@ public class ReplacementTest {
   }
 
   @Test
-  void aVoterThatWasTakenOutNeitherVotesNorDisturbs() throws Exception {
+  void aRemovedVoterDoesNotDisruptTheGroup() throws Exception {
     try (TestQuorum quorum = purging()) {
       submit(quorum, 20);
       TestNode leader = quorum.leader();
-      TestNode out = quorum.followers().get(0);
-      change(leader, Set.of(out.member.id()), List.of());
+      TestNode removed = quorum.followers().get(0);
+      change(leader, Set.of(removed.member.id()), List.of());
       assertEquals(2, leader.status().voters());
       submit(quorum, 20);
-      out.kill();
+      removed.kill();
       submit(quorum, 20);
       assertEquals(leader.member.id(), quorum.leader().member.id());
     }
   }
 
   @Test
-  void anInstallThatIsCutShortAgainAndAgainEndsInTheSameTables() throws Exception {
-    // A leader may take sixteen times as long as a call to give up a transfer that was cut short.
+  void aRepeatedlyInterruptedInstallEndsWithTheSameTables() throws Exception {
+    // A leader may need sixteen request timeouts to abandon an interrupted transfer.
     RaftTiming brisk =
         new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofSeconds(1));
     try (TestQuorum quorum =
@@ -213,7 +211,7 @@ public class ReplacementTest {
   }
 
   @Test
-  void aLeaderWhoseTablesHaveABadBlockEndsInsteadOfHandingThemOn() throws Exception {
+  void aLeaderWithCorruptTablesStopsInsteadOfSendingThem() throws Exception {
     SnapshotPolicy onDemand = new SnapshotPolicy(1_000_000, 10);
     try (TestQuorum quorum =
         TestQuorum.start(3, directory, config -> purging(config).withSnapshots(onDemand))) {
@@ -239,7 +237,7 @@ public class ReplacementTest {
   }
 
   @Test
-  void whatIsLeftOfABrokenInstallGoesWithTheNextOne() throws Exception {
+  void aNewTransferDeletesTheRemainsOfAnEarlierOne() throws Exception {
     SnapshotFiles files = new SnapshotFiles(directory, new ClusterId(new Id128(1, 1)));
     Path arriving = Files.createDirectories(directory.resolve("tmp").resolve("snapshot-new"));
     Path broken = Files.createDirectories(directory.resolve("tmp").resolve("snapshot-old"));
@@ -250,10 +248,11 @@ public class ReplacementTest {
   }
 
   /**
-   * Calls may take so long that a leader that waits for one to a master that is down is noticed.
+   * The request timeout is so long that the test fails if the leader waits for a call to a stopped
+   * master.
    */
   @Test
-  void whoComesBackIsSentASnapshotAtOnceAndKnowsTheVotersOfTodayAfterARestart() throws Exception {
+  void aReturningMasterGetsASnapshotPromptlyWithTheCurrentVoters() throws Exception {
     RaftTiming patient =
         new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofMinutes(1));
     try (TestQuorum quorum =
@@ -275,7 +274,7 @@ public class ReplacementTest {
   }
 
   @Test
-  void whoVotesIsKnownAlsoWhenRatisCouldNotWriteIt() throws Exception {
+  void knowsTheVotersEvenIfRatisCouldNotWriteThem() throws Exception {
     try (TestQuorum quorum = purging(4)) {
       TestNode leaving = quorum.followers().get(0);
       TestNode unable = quorum.followers().get(1);

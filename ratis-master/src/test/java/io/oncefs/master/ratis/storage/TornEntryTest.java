@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file with two entries; the second lies in four sectors. */
+/** Uses a segment with two entries, the second of which spans four sectors. */
 class TornEntryTest {
   private static final int SECTOR = 512;
   private static final int SECTORS = 4;
@@ -27,13 +27,13 @@ class TornEntryTest {
   }
 
   private UnsyncedLog without(int sectors) {
-    UnsyncedLog left = log;
+    UnsyncedLog damaged = log;
     for (int i = 0; i < SECTORS; i++) {
       if ((sectors & 1 << i) != 0) {
-        left = left.without(i * SECTOR, (i + 1) * SECTOR);
+        damaged = damaged.without(i * SECTOR, (i + 1) * SECTOR);
       }
     }
-    return left;
+    return damaged;
   }
 
   @Test
@@ -55,12 +55,12 @@ class TornEntryTest {
   }
 
   @Test
-  void whatIsMissingBeforeAWholeEntryWasOnTheDisk() throws IOException {
+  void aHoleBeforeAnIntactEntryIsNotATornEntry() throws IOException {
     UnsyncedLog longer = UnsyncedLog.of(directory.resolve("log_inprogress_0"), 1, 2, 300);
     for (int sector = 1; sector < SECTORS - 1; sector++) {
-      byte[] left = longer.bytes();
-      Arrays.fill(left, sector * SECTOR, (sector + 1) * SECTOR, (byte) 0);
-      assertEquals(OptionalInt.empty(), TornEntry.find(left), "" + sector);
+      byte[] damaged = longer.bytes();
+      Arrays.fill(damaged, sector * SECTOR, (sector + 1) * SECTOR, (byte) 0);
+      assertEquals(OptionalInt.empty(), TornEntry.find(damaged), "" + sector);
     }
   }
 
@@ -68,10 +68,10 @@ class TornEntryTest {
   void aBatchThatLostItsEndIsCutAtItsFirstIncompleteEntry() throws IOException {
     UnsyncedLog batch = UnsyncedLog.of(directory.resolve("log_inprogress_0"), 1, 2, 1_300);
     for (int sector = 1; sector * SECTOR < batch.end(); sector++) {
-      byte[] left = batch.bytes();
-      Arrays.fill(left, sector * SECTOR, left.length, (byte) 0);
+      byte[] damaged = batch.bytes();
+      Arrays.fill(damaged, sector * SECTOR, damaged.length, (byte) 0);
       int begin = sector * SECTOR < batch.begin() ? log.begin() : batch.begin();
-      assertEquals(OptionalInt.of(begin), TornEntry.find(left), "" + sector);
+      assertEquals(OptionalInt.of(begin), TornEntry.find(damaged), "" + sector);
     }
   }
 }

@@ -11,7 +11,9 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/** A file of the log that Ratis is writing, and what a power cut can leave of it. */
+/**
+ * Holds a log segment that Ratis is writing, and simulates what a power failure can leave of it.
+ */
 public final class UnsyncedLog {
   public static final int PAGE = 4096;
 
@@ -26,7 +28,9 @@ public final class UnsyncedLog {
     this.begin = begin;
   }
 
-  /** What the file holds, and behind it an entry of a bit more than so many bytes. */
+  /**
+   * Appends an entry of slightly more than this many bytes to the file, and returns its contents.
+   */
   public static UnsyncedLog of(Path file, long term, long index, int bytes) throws IOException {
     boolean append = Files.exists(file);
     try (var out =
@@ -39,8 +43,8 @@ public final class UnsyncedLog {
     }
   }
 
-  /** The same behind the last entry of the log in {@code current/}. */
-  public static UnsyncedLog behind(Path current, int bytes) throws IOException {
+  /** Appends such an entry after the last one of the log in {@code current/}. */
+  public static UnsyncedLog appendTo(Path current, int bytes) throws IOException {
     LogEntryProto[] last = new LogEntryProto[1];
     LogRange.read(current, entry -> last[0] = entry);
     Path file = LogRange.open(current).orElseThrow();
@@ -59,17 +63,17 @@ public final class UnsyncedLog {
         .build();
   }
 
-  /** The file, which ends with zeros. */
+  /** Returns the contents of the file, which end with zeros. */
   public byte[] bytes() {
     return bytes.clone();
   }
 
-  /** Of the last entry. */
+  /** Returns the offset of the last entry. */
   int begin() {
     return begin;
   }
 
-  /** Behind the last entry. */
+  /** Returns the offset after the last entry. */
   int end() {
     int end = bytes.length;
     while (bytes[end - 1] == 0) {
@@ -78,11 +82,11 @@ public final class UnsyncedLog {
     return end;
   }
 
-  /** What these bytes hold of the last entry never reached the disk. */
+  /** Zeroes the part of the last entry in this range, as if it had never reached the disk. */
   UnsyncedLog without(int from, int to) {
-    byte[] left = bytes.clone();
-    Arrays.fill(left, Math.max(begin, from), Math.max(begin, to), (byte) 0);
-    return new UnsyncedLog(left, begin);
+    byte[] damaged = bytes.clone();
+    Arrays.fill(damaged, Math.max(begin, from), Math.max(begin, to), (byte) 0);
+    return new UnsyncedLog(damaged, begin);
   }
 
   UnsyncedLog withoutFirstPage() {
@@ -98,8 +102,8 @@ public final class UnsyncedLog {
   }
 
   UnsyncedLog withAFlippedBit(int bit) {
-    byte[] left = bytes.clone();
-    left[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-    return new UnsyncedLog(left, begin);
+    byte[] damaged = bytes.clone();
+    damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+    return new UnsyncedLog(damaged, begin);
   }
 }

@@ -70,7 +70,7 @@ class EntrySenderTest {
   }
 
   @Test
-  void aCommandHearsItsAnswerAndWhatCameMeanwhileIsSent() {
+  void completesACommandAndThenSendsTheQueuedOne() {
     CompletableFuture<byte[]> first = submit(1);
     CompletableFuture<byte[]> second = submit(2);
     assertEquals(1, written.size());
@@ -83,9 +83,9 @@ class EntrySenderTest {
     assertEquals(List.of(), faults);
   }
 
-  /** A bundle that ends within a length: no answer can be read from it. */
+  /** The reply is a batch that ends inside a length field. */
   @Test
-  void answersThatCannotBeReadEndTheNodeAndLeaveNobodyWaiting() {
+  void anUnreadableReplyStopsTheNodeAndFailsAllCommands() {
     CompletableFuture<byte[]> first = submit(1);
     CompletableFuture<byte[]> second = submit(2);
 

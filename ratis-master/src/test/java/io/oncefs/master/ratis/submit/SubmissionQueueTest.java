@@ -53,9 +53,9 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void aLogThatStandsStillFillsNoCallersStream() {
+  void aStalledLogCannotFillACallersStream() {
     int waiting = RaftSizes.standard().pendingCommands();
-    assertTrue(2 * waiting <= Limits.STREAM_UNANSWERED_MAX, "its heartbeats come on it, too");
+    assertTrue(2 * waiting <= Limits.STREAM_UNANSWERED_MAX, "heartbeats share that stream");
   }
 
   private static List<byte[]> parts(byte[]... parts) {
@@ -75,7 +75,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void whatComesWhileAnEntryIsOnItsWayGoesTogetherInTheNextOneInOrder() {
+  void batchesCommandsThatArriveWhileAnEntryIsInFlight() {
     CompletableFuture<byte[]> first = submissions.add(new byte[] {1});
     Submission alone = next();
     assertArrayEquals(new byte[] {1}, alone.entry());
@@ -96,7 +96,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void afterAnEntryTheNextOneWaitsForAsManyAsThereWere() {
+  void lingersForAsManyCommandsAsBefore() {
     add(1);
     Submission alone = next();
     add(3);
@@ -116,7 +116,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void oneThatIsAloneWaitsForNobody() {
+  void doesNotLingerForASingleCaller() {
     for (int i = 0; i < 3; i++) {
       add(1);
       Submission alone = next();
@@ -126,7 +126,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void anEntryThatTookLongIsNoReasonToWaitLong() {
+  void limitsTheLingerTime() {
     add(2);
     Submission slow = next();
     nowNanos += 1_000_000 * MICROS;
@@ -134,7 +134,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void anEntryThatIsFullWaitsForNobody() {
+  void doesNotLingerWithAFullEntry() {
     add(4);
     Submission sent = next();
     nowNanos += 800 * MICROS;
@@ -144,7 +144,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void anEntryHoldsNoMoreThanItMayUnlessOneCommandIsThatLarge() {
+  void limitsTheSizeOfABatchButNotOfASingleCommand() {
     var unused1 = add(new byte[ENTRY_BYTES * 2]);
     var unused2 = add(new byte[ENTRY_BYTES - 20]);
     var unused3 = add(new byte[ENTRY_BYTES - 20]);
@@ -156,7 +156,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void whatWasNotAppendedIsCertainlyNotLogged() {
+  void anEntryThatWasNotAppendedIsCertainlyNotLogged() {
     var unused4 = add(new byte[] {1});
     Submission sent = next();
     submissions.appending(sent.callId() + 1);
@@ -166,7 +166,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void afterTheEndNothingWaitsForEver() {
+  void abandonAllFailsPendingAndLaterCommands() {
     CompletableFuture<byte[]> sent = submissions.add(new byte[] {1});
     next();
     CompletableFuture<byte[]> waits = submissions.add(new byte[] {2});
@@ -178,7 +178,7 @@ class SubmissionQueueTest {
   }
 
   @Test
-  void whatWaitsIsBoundedInNumberAndBytes() {
+  void limitsPendingCommandsInNumberAndBytes() {
     for (int i = 0; i < COMMANDS_MAX; i++) {
       assertFalse(add(new byte[] {1}).isDone());
     }
@@ -187,11 +187,11 @@ class SubmissionQueueTest {
     assertFalse(add(new byte[BYTES_MAX]).isDone(), "nothing waits any more");
     assertTrue(add(new byte[] {1}).isCompletedExceptionally(), "a byte too many");
     assertNotNull(submissions.next(nowNanos, calls::incrementAndGet));
-    assertTrue(add(new byte[] {1}).isCompletedExceptionally(), "it is still on its way");
+    assertTrue(add(new byte[] {1}).isCompletedExceptionally(), "it is still in flight");
   }
 
   @Test
-  void anAnswerThatLeavesCommandsOutLeavesNobodyWaiting() {
+  void aReplyWithMissingResultsFailsAllCommands() {
     CompletableFuture<byte[]> first = submissions.add(new byte[] {1});
     CompletableFuture<byte[]> second = submissions.add(new byte[] {2});
     next().answer(List.of());

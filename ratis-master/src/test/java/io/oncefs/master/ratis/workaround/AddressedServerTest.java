@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * Votes, entries and snapshots for a master that had this address before are not taken, and nothing
- * from who is no master.
+ * Tests that the Raft port rejects requests for an earlier master at this address, and requests
+ * from Ratis clients.
  */
 class AddressedServerTest {
   private static final RaftPeerId SELF = RaftPeerId.valueOf("m-new");
@@ -37,7 +37,7 @@ class AddressedServerTest {
           () -> {
             throw new AssertionError("reached");
           },
-          asked -> CompletableFuture.failedFuture(new AssertionError("reached")));
+          request -> CompletableFuture.failedFuture(new AssertionError("reached")));
 
   private RaftServer recording() {
     return (RaftServer)
@@ -75,7 +75,7 @@ class AddressedServerTest {
   }
 
   @Test
-  void whatIsForAnotherMasterIsRefusedWithBothNames() {
+  void refusesARequestForAnotherMasterAndNamesBoth() {
     List<Executable> all = new ArrayList<>(requests(to("m-old")));
     all.add(
         () ->
@@ -89,7 +89,7 @@ class AddressedServerTest {
   }
 
   @Test
-  void noClientOfRatisIsHeard() throws Exception {
+  void refusesRatisClients() throws Exception {
     List<String> refused = new ArrayList<>();
     for (Method each : RaftServer.class.getMethods()) {
       if (each.getReturnType() == CompletableFuture.class

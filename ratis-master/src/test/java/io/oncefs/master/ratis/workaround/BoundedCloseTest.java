@@ -31,17 +31,17 @@ class BoundedCloseTest {
   private final EventLoop loop = new RealHost(this::fault).newLoop("closing");
 
   @Test
-  void whatCloses() {
+  void closesTheResource() {
     AtomicBoolean closed = new AtomicBoolean();
     BoundedClose.close(loop, () -> closed.set(true), () -> false, LONG);
     assertTrue(closed.get());
   }
 
   @Test
-  void whatNeverEndsIsLeftOnceOnlyTheRestIsOpen() {
-    AtomicInteger asked = new AtomicInteger();
-    BoundedClose.close(loop, this::hang, () -> asked.incrementAndGet() == 3, SOON);
-    assertEquals(3, asked.get());
+  void abandonsAHangingCloseOnceThatIsAllowed() {
+    AtomicInteger checks = new AtomicInteger();
+    BoundedClose.close(loop, this::hang, () -> checks.incrementAndGet() == 3, SOON);
+    assertEquals(3, checks.get());
   }
 
   @Test

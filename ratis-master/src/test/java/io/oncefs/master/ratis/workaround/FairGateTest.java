@@ -10,26 +10,26 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class FairGateTest {
-  private final FairGate turn = new FairGate(Duration.ofMillis(20));
+  private final FairGate gate = new FairGate(Duration.ofMillis(20));
 
   @Test
-  void itIsTakenUntilWhatWasBegunHasEndedHoweverItEnds() throws IOException {
+  void holdsTheGateUntilTheFutureCompletesOrFails() throws IOException {
     CompletableFuture<String> syncing = new CompletableFuture<>();
-    var reply = turn.runAsync(() -> syncing);
-    IOException late = assertThrows(IOException.class, () -> turn.run(() -> "too soon"));
+    var reply = gate.runAsync(() -> syncing);
+    IOException late = assertThrows(IOException.class, () -> gate.run(() -> "too soon"));
     assertTrue(String.valueOf(late.getMessage()).contains("20 ms"));
 
     syncing.completeExceptionally(new IOException("not ready"));
     assertTrue(reply.isCompletedExceptionally());
-    assertEquals("next", turn.run(() -> "next"));
+    assertEquals("next", gate.run(() -> "next"));
   }
 
   @Test
-  void workThatThrowsGivesItBackOnce() throws IOException {
-    assertThrows(IOException.class, () -> turn.runAsync(FairGateTest::refuse));
-    assertThrows(IOException.class, () -> turn.run(FairGateTest::refuse));
-    var unused = turn.runAsync(CompletableFuture::new);
-    assertThrows(IOException.class, () -> turn.run(() -> "beside it"));
+  void aTaskThatThrowsReleasesTheGateOnce() throws IOException {
+    assertThrows(IOException.class, () -> gate.runAsync(FairGateTest::refuse));
+    assertThrows(IOException.class, () -> gate.run(FairGateTest::refuse));
+    var unused = gate.runAsync(CompletableFuture::new);
+    assertThrows(IOException.class, () -> gate.run(() -> "beside it"));
   }
 
   private static CompletableFuture<String> refuse() throws IOException {

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A rest lasts a day here: one that is taken wrongly is the end of the test. */
+/** A pause lasts a day here, so a wrong one makes the test time out. */
 @Timeout(30)
 class FollowerPaceTest {
-  private final Semaphore resting = new Semaphore(1);
-  private final FollowerPace pace = new FollowerPace(resting, Duration.ofDays(1));
+  private final Semaphore pausePermit = new Semaphore(1);
+  private final FollowerPace pace = new FollowerPace(pausePermit, Duration.ofDays(1));
   private final ExecutorService sender = Executors.newSingleThreadExecutor();
 
   @AfterEach
@@ -25,60 +25,60 @@ class FollowerPaceTest {
     sender.shutdownNow();
   }
 
-  /** Entries 6 and 7 are committed without it. */
-  private Future<Boolean> rest() {
-    Future<Boolean> rested =
+  /** Makes the sender pause, by committing entries 6 and 7 without its follower. */
+  private Future<Boolean> pause() {
+    Future<Boolean> resumed =
         sender.submit(
             () -> {
               pace.pauseIfSpare(5, 5);
               pace.pauseIfSpare(7, 5);
               return true;
             });
-    until(() -> resting.availablePermits() == 0);
-    return rested;
+    until(() -> pausePermit.availablePermits() == 0);
+    return resumed;
   }
 
   @Test
-  void oneThatHasAllThatIsCommittedMayBeNeeded() throws InterruptedException {
+  void doesNotPauseAFollowerThatIsUpToDate() throws InterruptedException {
     pace.pauseIfSpare(6, 6);
     pace.pauseIfSpare(7, 7);
   }
 
   @Test
-  void oneThatLagsWhileNothingIsCommittedMayBeNeeded() throws InterruptedException {
+  void doesNotPauseWhileNothingCommits() throws InterruptedException {
     pace.pauseIfSpare(900, -1);
     pace.pauseIfSpare(900, 7);
   }
 
   @Test
-  void whileOneRestsNoOtherDoes() throws InterruptedException {
-    var unused = rest();
-    FollowerPace other = new FollowerPace(resting, Duration.ofDays(1));
+  void pausesOnlyOneFollowerAtATime() throws InterruptedException {
+    var unused = pause();
+    FollowerPace other = new FollowerPace(pausePermit, Duration.ofDays(1));
     other.pauseIfSpare(7, 7);
     other.pauseIfSpare(8, 7);
   }
 
   @Test
-  void aReaderEndsTheRestAndThereIsNoneUntilItHasWhatItWaitsFor() throws Exception {
-    Future<Boolean> rested = rest();
+  void aReadEndsThePauseUntilItsEntryIsDelivered() throws Exception {
+    Future<Boolean> resumed = pause();
     pace.expedite(7);
-    assertTrue(rested.get());
+    assertTrue(resumed.get());
     pace.pauseIfSpare(9, 6);
   }
 
   @Test
-  void oneThatGotTheEntryAfterTheCommitIndexIsToldThatAgainOnce() {
+  void resendsTheCommitIndexOnceAfterALateEntry() {
     pace.expedite(7);
     assertFalse(pace.shouldResendCommit(6, 6));
     assertTrue(pace.shouldResendCommit(7, 6));
-    assertFalse(pace.shouldResendCommit(7, 6), "one that is down would be told without end");
+    assertFalse(pace.shouldResendCommit(7, 6), "it must not resend forever to a stopped follower");
     pace.expedite(8);
     assertFalse(pace.shouldResendCommit(8, 8));
   }
 
   @Test
-  void oneWhoseSenderEndsMakesRoomForAnother() {
-    rest().cancel(true);
-    until(() -> resting.availablePermits() == 1);
+  void anInterruptedSenderReleasesThePermit() {
+    pause().cancel(true);
+    until(() -> pausePermit.availablePermits() == 1);
   }
 }

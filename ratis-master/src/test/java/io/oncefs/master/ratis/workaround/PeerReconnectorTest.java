@@ -30,7 +30,7 @@ class PeerReconnectorTest {
           RaftTiming.server(),
           peer -> reconnectedAtSeconds.add(NANOSECONDS.toSeconds(scheduler.nowNanos())));
 
-  private void pass(long seconds) {
+  private void advance(long seconds) {
     long end = scheduler.nowNanos() + SECONDS.toNanos(seconds);
     scheduler.after(SECONDS.toNanos(seconds), () -> {});
     while (scheduler.nowNanos() < end) {
@@ -60,24 +60,24 @@ class PeerReconnectorTest {
   @Test
   void aLeaderReconnectsToASilentFollowerEveryFifteenSeconds() {
     lead(this::millis);
-    pass(14);
+    advance(14);
     assertEquals(List.of(), reconnectedAtSeconds);
-    pass(36);
+    advance(36);
     assertEquals(3, reconnectedAtSeconds.size(), reconnectedAtSeconds::toString);
   }
 
   @Test
   void aFollowerThatAnswersKeepsItsConnection() {
     lead(() -> 14_000);
-    pass(60);
+    advance(60);
     assertEquals(List.of(), reconnectedAtSeconds);
   }
 
   private void failRounds(int count) {
     for (int i = 0; i < count; i++) {
-      long asked = reconnector.nanos();
-      pass(1);
-      reconnector.voteFailed(PEER, asked);
+      long sentNanos = reconnector.nanos();
+      advance(1);
+      reconnector.voteFailed(PEER, sentNanos);
     }
   }
 
@@ -92,19 +92,19 @@ class PeerReconnectorTest {
     failRounds(2);
     reconnector.voteAnswered(PEER);
     failRounds(2);
-    pass(60);
+    advance(60);
     failRounds(2);
-    pass(1);
+    advance(1);
     assertEquals(List.of(), reconnectedAtSeconds);
   }
 
   @Test
   void aFailureOnTheOldConnectionDoesNotEndTheNewOne() {
-    long asked = reconnector.nanos();
+    long sentNanos = reconnector.nanos();
     failRounds(3);
-    pass(1);
-    reconnector.voteFailed(PEER, asked);
-    pass(1);
+    advance(1);
+    reconnector.voteFailed(PEER, sentNanos);
+    advance(1);
     assertEquals(List.of(3L), reconnectedAtSeconds);
   }
 }

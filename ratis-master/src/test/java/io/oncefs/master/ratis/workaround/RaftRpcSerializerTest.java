@@ -1,8 +1,8 @@
 package io.oncefs.master.ratis.workaround;
 
 import static io.oncefs.master.ratis.TestQuorum.until;
-import static io.oncefs.master.ratis.membership.PlayedPeer.entry;
-import static io.oncefs.master.ratis.membership.PlayedPeer.voters;
+import static io.oncefs.master.ratis.membership.ScriptedPeer.entry;
+import static io.oncefs.master.ratis.membership.ScriptedPeer.voters;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,7 +13,7 @@ import io.oncefs.master.ratis.HeldLog;
 import io.oncefs.master.ratis.TestNode;
 import io.oncefs.master.ratis.TestQuorum;
 import io.oncefs.master.ratis.membership.Member;
-import io.oncefs.master.ratis.membership.PlayedPeer;
+import io.oncefs.master.ratis.membership.ScriptedPeer;
 import io.oncefs.master.ratis.storage.LogRange;
 import io.oncefs.master.ratis.storage.VotersFile;
 import io.oncefs.master.tables.DurableFiles;
@@ -39,7 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real follower, whose log may not be written for a while, and two leaders in turn. */
+/**
+ * Tests a real follower whose log writer is blocked at first, with two successive scripted leaders.
+ */
 @Timeout(60)
 @Tag("long")
 class RaftRpcSerializerTest {
@@ -49,18 +51,19 @@ class RaftRpcSerializerTest {
   private HeldLog disk;
   private TestQuorum quorum;
   private TestNode follower;
-  private PlayedPeer leader;
-  private PlayedPeer successor;
+  private ScriptedPeer leader;
+  private ScriptedPeer successor;
   private CompletableFuture<AppendEntriesReplyProto> first;
 
   @BeforeEach
   void oneEntryWaitsForTheDisk(@TempDir Path directory) throws IOException {
-    quorum = TestQuorum.formatted(3, directory, config -> config.withTiming(TestQuorum.PATIENT));
+    quorum =
+        TestQuorum.formatted(3, directory, config -> config.withTiming(TestQuorum.NO_ELECTIONS));
     follower = quorum.nodes().get(0);
     disk = new HeldLog(follower);
     follower.start();
-    leader = new PlayedPeer(quorum.nodes().get(1), follower);
-    successor = new PlayedPeer(quorum.nodes().get(2), follower);
+    leader = new ScriptedPeer(quorum.nodes().get(1), follower);
+    successor = new ScriptedPeer(quorum.nodes().get(2), follower);
     first = leader.send(1, null, FIRST);
     until(() -> follower.status().log().lastIndex() == 0);
   }
@@ -74,34 +77,34 @@ class RaftRpcSerializerTest {
   }
 
   @Test
-  void whoLacksAnEntryThatIsAcknowledgedGetsNoVote() throws Exception {
-    var second = waiting(leader.send(1, FIRST, SECOND));
-    var vote = waiting(successor.askForVote(2, FIRST, false));
-    disk.goOn();
+  void aCandidateWithoutAnAcknowledgedEntryGetsNoVote() throws Exception {
+    var second = assertPending(leader.send(1, FIRST, SECOND));
+    var vote = assertPending(successor.askForVote(2, FIRST, false));
+    disk.release();
     assertNotEquals(
         second.get().getResult() == AppendResult.SUCCESS, vote.get().getServerReply().getSuccess());
   }
 
   @Test
-  void anEntryOfALaterLeaderIsNotTakenForTheOneThatWaitsInItsPlace() throws Exception {
-    var unused = waiting(leader.send(1, FIRST, SECOND));
-    var later = waiting(successor.send(2, FIRST, entry(2, 1)));
-    disk.goOn();
+  void doesNotMistakeALaterLeadersEntryForAPendingOne() throws Exception {
+    var unused = assertPending(leader.send(1, FIRST, SECOND));
+    var later = assertPending(successor.send(2, FIRST, entry(2, 1)));
+    disk.release();
     assertAcknowledges(1, later);
     assertEquals(AppendResult.SUCCESS, successor.send(2, entry(2, 1)).get().getResult());
   }
 
   @Test
   void anEntryThatIsSentAgainIsAcknowledgedOnlyOnceItIsSynced() throws Exception {
-    var again = waiting(successor.send(2, null, FIRST));
-    disk.goOn();
-    assertAcknowledges(0, again);
+    var resent = assertPending(successor.send(2, null, FIRST));
+    disk.release();
+    assertAcknowledges(0, resent);
   }
 
   @Test
-  void aSnapshotWaitsForTheEntriesBeforeItWhoseWritesItWouldDrop() throws Exception {
-    var begun = waiting(leader.beginSnapshot(1, "a", voters(1, 0, members(3))));
-    disk.goOn();
+  void aSnapshotWaitsForEarlierEntries() throws Exception {
+    var begun = assertPending(leader.beginSnapshot(1, "a", voters(1, 0, members(3))));
+    disk.release();
     assertAcknowledges(0, first);
     assertEquals(InstallSnapshotResult.SUCCESS, begun.get().getResult());
   }
@@ -114,7 +117,7 @@ class RaftRpcSerializerTest {
   }
 
   @Test
-  void votersThatComeWithEntriesWhichReplaceOthersCount() throws Exception {
+  void keepsVotersFromARequestThatTruncatesTheLog() throws Exception {
     storeBoth();
     assertAcknowledges(2, successor.send(2, FIRST, entry(2, 1), voters(2, 2, members(2))));
     assertEquals(2, follower.status().voters());
@@ -145,7 +148,7 @@ class RaftRpcSerializerTest {
   }
 
   @Test
-  void whatIsThereOfASnapshotGoesWhenTheNextBegins() throws Exception {
+  void aNewTransferDeletesAnUnfinishedOne() throws Exception {
     storeBoth();
     for (String id : List.of("a", "b")) {
       var begun = leader.beginSnapshot(1, id, voters(1, 0, members(3)));
@@ -157,8 +160,7 @@ class RaftRpcSerializerTest {
   }
 
   @Test
-  void aLogThatGoesAstrayBeforeTheEndOfASnapshotIsDiscarded(@TempDir Path scratch)
-      throws Exception {
+  void discardsALogThatDivergesBeforeTheEndOfASnapshot(@TempDir Path scratch) throws Exception {
     storeBoth();
     assertAcknowledges(3, leader.send(1, SECOND, entry(1, 2), entry(1, 3)));
     var installed = successor.sendSnapshot(2, entry(2, 2), voters(2, 1, members(3)), scratch);
@@ -172,7 +174,7 @@ class RaftRpcSerializerTest {
   }
 
   @Test
-  void aLogThatHasTheEndOfASnapshotGoesOn(@TempDir Path scratch) throws Exception {
+  void keepsALogThatHasTheSnapshotsLastEntry(@TempDir Path scratch) throws Exception {
     storeBoth();
     assertAcknowledges(2, leader.send(1, SECOND, entry(1, 2)));
     var unused = leader.sendSnapshot(1, SECOND, voters(1, 0, members(3)), scratch).get();
@@ -181,8 +183,7 @@ class RaftRpcSerializerTest {
   }
 
   @Test
-  void votersThatCameWithASnapshotOutlastTheEntriesBehindIt(@TempDir Path scratch)
-      throws Exception {
+  void keepsASnapshotsVotersAfterLaterEntries(@TempDir Path scratch) throws Exception {
     storeBoth();
     var installed = successor.sendSnapshot(3, entry(2, 10), voters(3, 20, members(2)), scratch);
     assertEquals(InstallSnapshotResult.SUCCESS, installed.get().getResult());
@@ -200,7 +201,7 @@ class RaftRpcSerializerTest {
     assertAcknowledges(2, successor.send(2, SECOND, entry(2, 2)));
     follower.kill();
     follower.start();
-    try (PlayedPeer rival = new PlayedPeer(quorum.nodes().get(1), follower)) {
+    try (ScriptedPeer rival = new ScriptedPeer(quorum.nodes().get(1), follower)) {
       assertFalse(rival.askForVote(2, entry(2, 2), false).get().getServerReply().getSuccess());
     }
   }
@@ -224,7 +225,7 @@ class RaftRpcSerializerTest {
   }
 
   @Test
-  void votersOfASnapshotCountAfterACrashRightBehindIt(@TempDir Path scratch) throws Exception {
+  void keepsASnapshotsVotersAfterAnImmediateCrash(@TempDir Path scratch) throws Exception {
     storeBoth();
     assertAcknowledges(2, leader.commit(2, 1, SECOND, voters(1, 2, members(3))));
     until(() -> follower.position().index() == 2);
@@ -239,16 +240,16 @@ class RaftRpcSerializerTest {
   }
 
   private void storeBoth() throws Exception {
-    disk.goOn();
+    disk.release();
     assertAcknowledges(1, leader.send(1, FIRST, SECOND));
   }
 
-  /** The follower is among them. */
+  /** Returns this many members, including the follower. */
   private List<Member> members(int count) {
     return Stream.of(0, 2, 1).limit(count).map(i -> quorum.nodes().get(i).member).toList();
   }
 
-  private static <F extends Future<?>> F waiting(F reply) {
+  private static <F extends Future<?>> F assertPending(F reply) {
     assertThrows(TimeoutException.class, () -> reply.get(300, TimeUnit.MILLISECONDS));
     return reply;
   }

@@ -1,7 +1,7 @@
 package io.oncefs.master.ratis.workaround;
 
-import static io.oncefs.master.ratis.membership.PlayedPeer.entry;
-import static io.oncefs.master.ratis.membership.PlayedPeer.voters;
+import static io.oncefs.master.ratis.membership.ScriptedPeer.entry;
+import static io.oncefs.master.ratis.membership.ScriptedPeer.voters;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -52,7 +52,8 @@ class UnguardedRatisTest {
 
   @BeforeEach
   void startAFollower() throws IOException {
-    quorum = TestQuorum.formatted(3, directory, config -> config.withTiming(TestQuorum.PATIENT));
+    quorum =
+        TestQuorum.formatted(3, directory, config -> config.withTiming(TestQuorum.NO_ELECTIONS));
     follower = quorum.nodes().get(0);
     disk = new HeldLog(follower);
     follower.start();
@@ -150,10 +151,10 @@ class UnguardedRatisTest {
 
   @Test
   void refusesToVoteWhileJoining() throws IOException {
-    disk.goOn();
+    disk.release();
     follower.kill();
     TestNode joiner = follower.successor(directory.resolve("joiner"));
-    quorum.put(joiner, follower);
+    quorum.replace(joiner, follower);
     follower = joiner;
     joiner.start();
     store(entries(1, null, twoVoters(1, 0)).setInitializing(true));
@@ -173,7 +174,7 @@ class UnguardedRatisTest {
   }
 
   private void storeTwoEntries() throws IOException {
-    disk.goOn();
+    disk.release();
     store(entries(1, null, FIRST, SECOND));
   }
 

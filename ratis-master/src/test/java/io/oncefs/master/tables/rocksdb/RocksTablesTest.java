@@ -62,13 +62,13 @@ class RocksTablesTest extends TableStoreContract {
   }
 
   @Test
-  void anEmptyRangeIsFoundEmptyWithoutGoingOverWhatWasDeletedBehindIt() throws Exception {
+  void anEmptyRangeScansNoTombstonesBeyondIt() throws Exception {
     putNumbers(1_000);
     for (long key = 0; key < 1_000; key++) {
       long number = key;
       apply(() -> files.delete(number));
     }
-    // The counts are those of a thread, whichever database they are asked of.
+    // The counters belong to the thread, so any database can report them.
     try (RocksDB any = RocksDB.open(directory.resolve("any").toString());
         var view = store.view()) {
       any.setPerfLevel(PerfLevel.ENABLE_COUNT);
@@ -83,7 +83,7 @@ class RocksTablesTest extends TableStoreContract {
   }
 
   @Test
-  void whatWasAppliedIsThereAfterAReopen() {
+  void appliedEntriesSurviveAReopen() {
     putNumbers(100);
     AppliedPosition position = store.applied();
     reopen();
@@ -134,9 +134,9 @@ class RocksTablesTest extends TableStoreContract {
     assertTrue(names(tables()).contains("generation-1.damaged"));
   }
 
-  /** As a power cut can leave it while the earlier one is being written to a table. */
+  /** A power failure can leave this while the earlier log is being flushed to a table file. */
   @Test
-  void aLogThatLacksItsEndBeforeALaterOneIsDamage() throws IOException {
+  void aTruncatedLogBeforeALaterOneIsDamage() throws IOException {
     putNumbers(500);
     Path image = directory.resolve("image");
     copy(tables(), image);
@@ -195,7 +195,7 @@ class RocksTablesTest extends TableStoreContract {
     assertThrows(IllegalStateException.class, store::view);
   }
 
-  /** Without the look before opening, RocksDB drops all of the log, or never returns. */
+  /** Without the check before opening, RocksDB drops the whole log or never returns. */
   @ParameterizedTest
   @ValueSource(strings = {".log", "MANIFEST-"})
   void aFlippedBitInARecordsTypeIsDamage(String part) throws IOException {

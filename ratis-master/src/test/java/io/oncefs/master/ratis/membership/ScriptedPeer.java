@@ -41,31 +41,31 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/** A voter whose part a test plays: one stream of entries to a real node. */
-public final class PlayedPeer implements AutoCloseable {
+/** Lets a test act as a voter, by sending Raft requests to a real node. */
+public final class ScriptedPeer implements AutoCloseable {
   private final ManagedChannel channel;
   private final RaftRpcRequestProto header;
   private final StreamObserver<AppendEntriesRequestProto> stream;
   private final Map<Long, CompletableFuture<AppendEntriesReplyProto>> calls =
       new ConcurrentHashMap<>();
 
-  public PlayedPeer(TestNode played, TestNode to) {
+  public ScriptedPeer(TestNode sender, TestNode to) {
     UUID group = UUID.fromString(String.valueOf(to.raftGroup().getFileName()));
     this.header =
         RaftRpcRequestProto.newBuilder()
             .setRaftGroupId(
                 RaftGroupIdProto.newBuilder().setId(RaftGroupId.valueOf(group).toByteString()))
-            .setRequestorId(RaftPeerId.valueOf(played.member.id().value()).toByteString())
+            .setRequestorId(RaftPeerId.valueOf(sender.member.id().value()).toByteString())
             .setReplyId(RaftPeerId.valueOf(to.member.id().value()).toByteString())
             .build();
     this.channel =
         NettyChannelBuilder.forAddress(to.member.host(), to.member.port()).usePlaintext().build();
     this.stream =
         RaftServerProtocolServiceGrpc.newStub(channel)
-            .appendEntries(new Replies<>(this::heard, this::broke));
+            .appendEntries(new Replies<>(this::onReply, this::onFailure));
   }
 
-  /** An entry that changes nothing. */
+  /** Returns an entry that changes nothing. */
   public static LogEntryProto entry(long term, long index) {
     return LogEntryProto.newBuilder()
         .setTerm(term)
@@ -82,13 +82,16 @@ public final class PlayedPeer implements AutoCloseable {
     return entry(term, index).toBuilder().setConfigurationEntry(voters).build();
   }
 
-  /** As the leader of that term, who has committed nothing; a heartbeat if there is no entry. */
+  /**
+   * Sends entries as the leader of this term, with nothing committed. Without entries it is a
+   * heartbeat.
+   */
   public CompletableFuture<AppendEntriesReplyProto> send(
       long term, @Nullable LogEntryProto previous, LogEntryProto... entries) {
     return commit(-1, term, previous, entries);
   }
 
-  /** The same as one who has committed up to that index. */
+  /** Like {@link #send}, but with this commit index. */
   public CompletableFuture<AppendEntriesReplyProto> commit(
       long index, long term, @Nullable LogEntryProto previous, LogEntryProto... entries) {
     long id = calls.size();
@@ -118,19 +121,19 @@ public final class PlayedPeer implements AutoCloseable {
                 .build());
   }
 
-  /** The first part of a snapshot, with no file in it. */
+  /** Sends the first part of a snapshot, which holds no file. */
   public CompletableFuture<InstallSnapshotReplyProto> beginSnapshot(
       long term, String id, LogEntryProto voters) {
     return install(term, part(id, entry(term, 100)), voters);
   }
 
-  /** The second part, which is the last. */
+  /** Sends the second and last part of a snapshot. */
   public CompletableFuture<InstallSnapshotReplyProto> endSnapshot(
       long term, String id, LogEntryProto voters) {
     return install(term, part(id, entry(term, 100)).setRequestIndex(1).setDone(true), voters);
   }
 
-  /** All of a snapshot of tables without rows, in one part. */
+  /** Sends a complete snapshot of empty tables in one part. */
   public CompletableFuture<InstallSnapshotReplyProto> sendSnapshot(
       long term, LogEntryProto last, LogEntryProto voters, Path scratch) throws Exception {
     Path checkpoint = scratch.resolve("checkpoint");
@@ -177,11 +180,11 @@ public final class PlayedPeer implements AutoCloseable {
     return reply;
   }
 
-  private void heard(AppendEntriesReplyProto reply) {
+  private void onReply(AppendEntriesReplyProto reply) {
     requireNonNull(calls.get(reply.getServerReply().getCallId())).complete(reply);
   }
 
-  private void broke(Throwable failure) {
+  private void onFailure(Throwable failure) {
     calls.values().forEach(each -> each.completeExceptionally(failure));
   }
 
@@ -190,21 +193,21 @@ public final class PlayedPeer implements AutoCloseable {
     channel.shutdownNow();
   }
 
-  private record Replies<R>(Consumer<R> heard, Consumer<Throwable> broke)
+  private record Replies<R>(Consumer<R> onReply, Consumer<Throwable> onFailure)
       implements StreamObserver<R> {
     @Override
     public void onNext(R reply) {
-      heard.accept(reply);
+      onReply.accept(reply);
     }
 
     @Override
     public void onError(Throwable failure) {
-      broke.accept(failure);
+      onFailure.accept(failure);
     }
 
     @Override
     public void onCompleted() {
-      broke.accept(new AssertionError("the node ended the stream"));
+      onFailure.accept(new AssertionError("the node ended the stream"));
     }
   }
 }

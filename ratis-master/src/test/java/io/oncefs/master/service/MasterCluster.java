@@ -38,13 +38,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Three masters and some chunkservers in virtual time. */
-public final class World {
+/** Runs three masters and fake chunkservers in virtual time. */
+public final class MasterCluster {
   public static final ClusterId CLUSTER = new ClusterId(new Id128(1, 1));
   static final FileOptions DEFAULTS = new FileOptions(3, 2, 1 << 20);
   public static final long LEASE_MILLIS = 10_000;
-  private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  public static final MaintenanceSettings UPKEEP =
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  public static final MaintenanceSettings MAINTENANCE =
       new MaintenanceSettings(20_000, 30_000, 4, 60_000, 0.1);
 
   final SimScheduler scheduler = new SimScheduler(1);
@@ -72,15 +72,15 @@ public final class World {
 
   private final MaintenanceSettings maintenance;
 
-  public World() {
-    this(UPKEEP);
+  public MasterCluster() {
+    this(MAINTENANCE);
   }
 
-  public World(MaintenanceSettings maintenance) {
+  public MasterCluster(MaintenanceSettings maintenance) {
     this(maintenance, Map.of());
   }
 
-  World(MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters) {
+  MasterCluster(MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters) {
     this.maintenance = maintenance;
     this.levels = new HashMap<>(oldMasters);
     for (int i = 1; i <= 3; i++) {
@@ -154,15 +154,15 @@ public final class World {
     return new SimHost(scheduler, new FailOnFault());
   }
 
-  /** Master 1, 2 or 3 starts anew: it leads at once if it did before. */
+  /** Restarts master 1, 2 or 3. If it was the leader, it leads again immediately. */
   public void restart(int number) {
     FakeQuorum.Member member = members.get(number - 1);
     nodes.get(number - 1).close();
-    member.forget();
+    member.clearListeners();
     metrics.set(number - 1, new MetricRegistry());
     nodes.set(number - 1, node(member, metrics.get(number - 1)));
     nodes.get(number - 1).start();
-    pass(10);
+    advance(10);
   }
 
   public static StoreId store(int number) {
@@ -172,18 +172,18 @@ public final class World {
   /** Makes master 1, 2 or 3 the leader. */
   public void lead(int number) {
     quorum.elect(members.get(number - 1));
-    pass(10);
+    advance(10);
   }
 
   public RequestId freshRequest() {
     return new RequestId(new Id128(5, 5), ++requests);
   }
 
-  public void pass(long millis) {
+  public void advance(long millis) {
     long end = scheduler.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
-    boolean[] over = new boolean[1];
-    scheduler.after(end - scheduler.nowNanos(), () -> over[0] = true);
-    runUntil(() -> over[0]);
+    boolean[] elapsed = new boolean[1];
+    scheduler.after(end - scheduler.nowNanos(), () -> elapsed[0] = true);
+    runUntil(() -> elapsed[0]);
   }
 
   public void runUntil(BooleanSupplier condition) {
@@ -192,14 +192,14 @@ public final class World {
         break;
       }
     }
-    assertEquals(true, condition.getAsBoolean(), "it never came to pass");
+    assertEquals(true, condition.getAsBoolean(), "the condition never became true");
   }
 
-  /** A reply that may not be there yet. */
+  /** Holds a reply that may not have arrived yet. */
   public static final class Pending {
     private MasterReply reply;
 
-    public boolean isThere() {
+    public boolean isDone() {
       return reply != null;
     }
 
@@ -219,7 +219,7 @@ public final class World {
 
   public MasterReply ask(int node, MasterRequest request) {
     Pending pending = send(node, request);
-    runUntil(pending::isThere);
+    runUntil(pending::isDone);
     return pending.get();
   }
 
@@ -232,8 +232,8 @@ public final class World {
     StoreId store = store(number);
     servers.run(store, new Generation(generation));
     ask(leader(), registration(number, generation), MasterReply.Registered.class);
-    beat(number, generation);
-    pass(5);
+    sendHeartbeats(number, generation);
+    advance(5);
   }
 
   public static MasterRequest.RegisterServer registration(int number, long generation) {
@@ -252,15 +252,15 @@ public final class World {
         null);
   }
 
-  private void beat(int number, long generation) {
+  private void sendHeartbeats(int number, long generation) {
     StoreId store = store(number);
-    Generation mine = new Generation(generation);
-    if (servers.isRunning(store) && mine.equals(servers.generation(store))) {
+    Generation current = new Generation(generation);
+    if (servers.isRunning(store) && current.equals(servers.generation(store))) {
       for (int node = 1; node <= 3; node++) {
         send(node, heartbeat(number, generation, List.of()));
       }
     }
-    scheduler.after(TimeUnit.SECONDS.toNanos(1), () -> beat(number, generation));
+    scheduler.after(TimeUnit.SECONDS.toNanos(1), () -> sendHeartbeats(number, generation));
   }
 
   public static MasterRequest.Heartbeat heartbeat(
@@ -269,8 +269,8 @@ public final class World {
         CLUSTER, store(number), new Generation(generation), 1L << 40, 1L << 39, 0, sealed);
   }
 
-  /** From a server whose disk is full. */
-  static MasterRequest.Heartbeat heartbeatWithout(StoreId store, long generation) {
+  /** Returns the heartbeat of a server whose disk is full. */
+  static MasterRequest.Heartbeat fullDiskHeartbeat(StoreId store, long generation) {
     return new MasterRequest.Heartbeat(
         CLUSTER, store, new Generation(generation), 1L << 40, 1 << 20, 0, List.of());
   }
@@ -299,19 +299,19 @@ public final class World {
         .chunk();
   }
 
-  /** A file whose tail is open on servers 1 to 3 and stands at this LSN there. */
+  /** Creates a file with an open tail whose replicas are prepared up to this LSN. */
   public ChunkInfo tailAt(String path, long lsn) {
     return tailAt(create(path), lsn);
   }
 
-  /** The same of a file that is there. */
+  /** Opens such a tail for an existing file. */
   public ChunkInfo tailAt(FileId file, long lsn) {
     ChunkInfo tail = openTail(file, null);
-    servers.stand(tail.description().chunk(), lsn);
+    servers.setPrepared(tail.description().chunk(), lsn);
     return tail;
   }
 
-  /** Asks for it as everybody does: again, while the answer is that it takes longer. */
+  /** Requests a seal, and retries while it is in progress, as a client does. */
   public Pending seal(ChunkInfo chunk, SealReason reason, boolean wantTail) {
     Pending pending = new Pending();
     seal(
@@ -329,7 +329,7 @@ public final class World {
             request,
             reply -> {
               if (reply instanceof Failed failed && failed.code() == Code.UNAVAILABLE) {
-                scheduler.after(ASK_AGAIN_NANOS, () -> seal(pending, node, request));
+                scheduler.after(RETRY_NANOS, () -> seal(pending, node, request));
               } else {
                 pending.reply = reply;
               }

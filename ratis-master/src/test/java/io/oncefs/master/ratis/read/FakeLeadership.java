@@ -3,13 +3,13 @@ package io.oncefs.master.ratis.read;
 import io.oncefs.master.log.NodeId;
 import java.util.List;
 
-/** In term 1, with ten entries committed and applied, until a test says otherwise. */
-final class FakeReign implements LeaderReads.Leadership {
+/** Starts as a ready leader of term 1, with ten entries committed and applied. */
+final class FakeLeadership implements LeaderReads.Leadership {
   long term = 1;
   boolean ready = true;
   long committed = 10;
   long applied = 10;
-  Runnable meanwhile = () -> {};
+  Runnable onOtherVoters = () -> {};
   List<NodeId> others = List.of(new NodeId("b"), new NodeId("c"));
 
   @Override
@@ -34,7 +34,7 @@ final class FakeReign implements LeaderReads.Leadership {
 
   @Override
   public List<NodeId> otherVoters() {
-    meanwhile.run();
+    onOtherVoters.run();
     return others;
   }
 }

@@ -18,7 +18,7 @@
     </license>
   </licenses>
 
-  <!-- Each module may use only the ones above it; the architecture test in ops/packaging holds packages to the same rule. -->
+  <!-- Each module may use only those above it. The architecture test in ops/packaging checks the same for packages. -->
   <modules>
     <module>client/protocol</module>
     <module>client/transport</module>
@@ -45,13 +45,13 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <!-- The time written into every jar entry: the same sources give the same bytes. -->
+    <!-- The timestamp of every jar entry, which makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The replicated log. It brings its own shaded gRPC and Protobuf, which nothing of ours may import. -->
+    <!-- The Raft library. It has its own shaded gRPC and Protobuf, which OnceFS must not import. -->
     <ratis.version>3.3.0</ratis.version>
     <grpc.version>1.86.0</grpc.version>
-    <!-- Generated code runs on a newer runtime but never on an older one: compiler and runtime share this pin. -->
+    <!-- The Protobuf compiler and runtime share this version, because generated code cannot use an older runtime. -->
     <protobuf.version>3.25.9</protobuf.version>
     <!-- The version that gRPC depends on. -->
     <guava.version>33.6.0-android</guava.version>
@@ -76,12 +76,10 @@
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
 
-    <!-- The newest that run on a Java 17 JVM. Error Prone lives in Maven's own JVM: its access flags are in .mvn/jvm.config. -->
+    <!-- The newest versions that run on Java 17. Error Prone runs in Maven's JVM, with the flags in .mvn/jvm.config. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <!--
-      Every warning is an error, but for these: the first knows no immutable collections except Guava's, the second is a
-      matter of taste.
-    -->
+    <!-- Every warning is an error, except these. The first accepts only Guava's immutable collections, and the
+         second is a matter of taste. -->
     <errorprone.off>-Xep:ImmutableEnumChecker:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</errorprone.off>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -96,7 +94,7 @@
 
     <!-- Heap of a test process; a module that starts whole clusters raises it. -->
     <test.heap>1g</test.heap>
-    <!-- Most tests are over before the optimizing compiler would pay; so is Maven itself (.mvn/jvm.config). -->
+    <!-- Most tests are too short to gain from the optimizing compiler. So is Maven itself (.mvn/jvm.config). -->
     <test.vm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.vm>
   </properties>
 
@@ -317,7 +315,7 @@
         <artifactId>xchart</artifactId>
         <version>${xchart.version}</version>
         <exclusions>
-          <!-- Other formats than PNG. -->
+          <!-- Needed only for formats other than PNG. -->
           <exclusion>
             <groupId>de.erichseifert.vectorgraphics2d</groupId>
             <artifactId>VectorGraphics2D</artifactId>
@@ -350,7 +348,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What every module writes and tests with. -->
+  <!-- The dependencies of every module. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -430,14 +428,15 @@
           <configuration>
             <argLine>-Xmx${test.heap} ${test.vm} -Dfile.encoding=UTF-8 -Djava.io.tmpdir=${project.build.directory} -Doncefs.test.process=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- The cluster that whoever runs the tests works with is none of their business. -->
+            <!-- Keeps the tests from using the developer's own cluster. -->
             <excludedEnvironmentVariables>
               <excludedEnvironmentVariable>ONCEFS_CONFIG</excludedEnvironmentVariable>
               <excludedEnvironmentVariable>ONCEFS_MASTERS</excludedEnvironmentVariable>
               <excludedEnvironmentVariable>ONCEFS_LAUNCHER</excludedEnvironmentVariable>
               <excludedEnvironmentVariable>XDG_DATA_HOME</excludedEnvironmentVariable>
             </excludedEnvironmentVariables>
-            <!-- What waits for ever fails: a test after minutes and with a thread dump, a whole module in the end. Some machines take four times as long as others. -->
+            <!-- A hung test fails after some minutes with a thread dump, and each module has an overall limit.
+               The limits allow for machines that are four times slower. -->
             <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -660,7 +659,7 @@
           </configuration>
           <executions>
             <execution>
-              <!-- First of all, so that a wrong indentation does not cost a whole test run. -->
+              <!-- Runs first, so that a formatting error does not cost a whole test run. -->
               <phase>validate</phase>
               <goals>
                 <goal>check</goal>
@@ -744,10 +743,8 @@
       </modules>
     </profile>
     <profile>
-      <!--
-        For the inner loop: compile and test, skip every check that only looks at the code. It has a directory of its own, or a
-        full build after it would find everything compiled and check nothing.
-      -->
+      <!-- For quick iteration: compiles and tests, but skips the static checks. It has its own output directory,
+         because a later full build would otherwise find everything compiled and check nothing. -->
       <id>quick</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>

@@ -37,7 +37,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- The contract that every chunk store extends is a test class: others get it from here. -->
+        <!-- Publishes the contract test that every chunk store extends. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

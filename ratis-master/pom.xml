@@ -76,7 +76,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Masters wait for elections and disks most of the time: two processes share the tests, each with ports of its own. -->
+        <!-- These tests mostly wait for elections and disks, so two processes share them, each with its own ports. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>

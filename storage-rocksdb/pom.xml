@@ -44,7 +44,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Stores wait for the disk half of the time: two processes share the tests. -->
+        <!-- These tests often wait for the disk, so two processes share them. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
@@ -59,7 +59,7 @@
         <artifactId>forbiddenapis</artifactId>
         <configuration>
           <excludes combine.children="append">
-            <!-- Direct writes are an option of this JDK's, not of every one; it makes do without. -->
+            <!-- Direct I/O is a non-portable JDK option. The store falls back if it is missing. -->
             <exclude>io/oncefs/storage/rocksdb/disk/DirectFile.class</exclude>
           </excludes>
         </configuration>

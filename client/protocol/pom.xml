@@ -37,7 +37,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Messages only: the two methods are described in wire by hand, which saves the gRPC compiler plugin and its stubs. -->
+        <!-- Generates only messages. The two gRPC methods are declared by hand in the wire package, so no stubs are needed. -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>

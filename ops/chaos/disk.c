@@ -1,11 +1,12 @@
 /*
- * Preloaded into a server: a disk whose syncs fail, are slow, or do nothing and say that they were done. What a file says
- * holds from the next sync on; ONCEFS_DISK is its path.
+ * A library that is preloaded into a server to make its syncs fail, take longer or do nothing. Before each sync, it reads
+ * one command from the file that ONCEFS_DISK names:
  *
- *   fail          a sync is an I/O error and makes nothing durable; so is a write that returns when it is durable (O_DSYNC)
- *   delay MILLIS  both take so much longer
- *   ignore        a sync does nothing and succeeds; files opened from now on are written as if they were not to be synced
- *   (nothing, or no such file)
+ *   fail          syncs and O_DSYNC writes fail with an I/O error and make nothing durable
+ *   delay MILLIS  syncs and O_DSYNC writes take this much longer
+ *   ignore        syncs succeed without doing anything, and files are opened without O_SYNC, O_DSYNC and O_DIRECT
+ *
+ * If the file is empty or missing, syncs work normally.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -23,7 +24,7 @@
 enum kind { NOTHING, FAIL, DELAY, IGNORE };
 struct command { enum kind kind; long millis; };
 
-/* By system calls, so that nothing here is called by what it stands for. */
+/* Reads the command with raw system calls, to bypass the functions that this library replaces. */
 static struct command command(void) {
   struct command none = {NOTHING, 0}, found = none;
   const char *path = getenv("ONCEFS_DISK");
@@ -41,7 +42,7 @@ static struct command command(void) {
   return found;
 }
 
-/* What becomes of a sync: -1 it fails, 0 it has been done without doing anything, 1 it is to be done. */
+/* Applies the command. Returns -1 if the sync must fail, 0 if it is skipped, and 1 if it should run. */
 static int sync_now(void) {
   struct command what = command();
   if (what.kind == FAIL) {
@@ -77,7 +78,7 @@ ssize_t writev(int fd, const struct iovec *parts, int count) WRITE(NEXT(writev)(
 ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t at) WRITE(NEXT(pwritev)(fd, parts, count, at))
 ssize_t pwritev64(int fd, const struct iovec *parts, int count, off64_t at) WRITE(NEXT(pwritev64)(fd, parts, count, at))
 
-/* Past the page cache means on the disk: what is not to be synced must not get there so either. */
+/* Returns the flags to open a file with. Direct and synchronous writes would reach the disk despite ignored syncs. */
 static int opened(int flags) {
   return command().kind == IGNORE ? flags & ~(O_SYNC | O_DSYNC | O_DIRECT) : flags;
 }

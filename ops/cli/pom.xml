@@ -74,7 +74,7 @@
           <!-- Most of these tests wait for servers, and every later module waits for this one. -->
           <forkCount>2</forkCount>
           <environmentVariables>
-            <!-- The servers and commands that tests start are over before the optimizing compiler would pay. -->
+            <!-- The processes that tests start are too short-lived to gain from the optimizing compiler. -->
             <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1 ${test.processes}</ONCEFS_JAVA_OPTS>
           </environmentVariables>
         </configuration>
@@ -94,7 +94,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- The processor is here to check the annotations; what it writes for native images is not used. -->
+              <!-- The processor only validates the annotations. Its output for native images is not used. -->
               <compilerArgs combine.children="append">
                 <arg>-Adisable.proxy.config</arg>
                 <arg>-Adisable.reflect.config</arg>
@@ -149,7 +149,7 @@
 
   <profiles>
     <profile>
-      <!-- A few tests are over before an archive of classes would be made. -->
+      <!-- Building a class archive does not pay off for a few tests. -->
       <id>quick</id>
       <properties>
         <test.processes/>

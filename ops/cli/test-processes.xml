@@ -1,9 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!--
-  Tests start some hundred servers and commands, whose lives are mostly the loading of classes. This makes them an archive of
-  classes as the launcher makes one for a distribution, and a file of arguments for the Java VM that names it.
-  An archive is of jars only: where the other modules are not packed, as in `mvn test`, processes start without one.
--->
+<!-- Tests start hundreds of servers and commands, which spend most of their time loading classes. This builds a class
+  data sharing archive for them, and a JVM argument file that names it. An archive requires jars, so processes start
+  without one when the other modules are not packaged, as in `mvn test`. -->
 <project name="test-processes" default="arguments">
   <property name="home" location="${project.build.directory}/test-processes"/>
   <property name="archive" location="${home}/classes.jsa"/>

@@ -148,7 +148,7 @@
     </tar>
   </target>
 
-  <!-- RocksDB brings 15 natives, 92 MB packed: only this platform's is kept, outside the jar. -->
+  <!-- RocksDB ships 15 native libraries, 92 MB in all. Only this platform's is kept, outside the jar. -->
   <target name="natives" if="rocksdb.native">
     <mkdir dir="${dist}/native"/>
     <unzip src="${org.rocksdb:rocksdbjni:jar}" dest="${dist}/native" overwrite="false">
@@ -168,7 +168,7 @@
     </zip>
   </target>
 
-  <!-- A platform we do not know: RocksDB looks for its native library itself. -->
+  <!-- On an unknown platform, RocksDB finds its native library itself. -->
   <target name="whole-jar" unless="rocksdb.native">
     <copy file="${org.rocksdb:rocksdbjni:jar}" tofile="${rocksdb.jar}"/>
   </target>

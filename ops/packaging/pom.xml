@@ -29,7 +29,7 @@
       <artifactId>oncefs-bench</artifactId>
     </dependency>
     <dependency>
-      <!-- What is in this scope goes to lib/gateway. -->
+      <!-- Dependencies in this scope go to lib/gateway. -->
       <groupId>io.oncefs</groupId>
       <artifactId>oncefs-gateway</artifactId>
       <version>${project.version}</version>

@@ -71,7 +71,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- Only what carries the version of the build; everything else is copied as it is. -->
+        <!-- Filters only the resource that holds the version. The others are copied unchanged. -->
         <directory>src/main/version</directory>
         <filtering>true</filtering>
       </resource>

@@ -17,7 +17,7 @@
 
   <properties>
     <test.heap>2g</test.heap>
-    <!-- The simulator runs long enough for the optimizing compiler to pay. -->
+    <!-- The simulator runs long enough to gain from the optimizing compiler. -->
     <test.vm>-XX:+UseParallelGC</test.vm>
   </properties>
 
@@ -46,7 +46,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- The servers and commands that tests start are over before the optimizing compiler would pay. -->
+            <!-- The processes that tests start are too short-lived to gain from the optimizing compiler. -->
             <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1</ONCEFS_JAVA_OPTS>
           </environmentVariables>
         </configuration>
@@ -66,7 +66,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- The processor is here to check the annotations; what it writes for native images is not used. -->
+              <!-- The processor only validates the annotations. Its output for native images is not used. -->
               <compilerArgs combine.children="append">
                 <arg>-Adisable.proxy.config</arg>
                 <arg>-Adisable.reflect.config</arg>

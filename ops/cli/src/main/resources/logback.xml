@@ -1,4 +1,4 @@
-<!-- Commands: quiet unless something is wrong. Daemons load logback-daemon.xml instead. -->
+<!-- Commands log only problems. Daemons load logback-daemon.xml instead. -->
 <configuration>
   <conversionRule conversionWord="printable" class="io.oncefs.ops.daemon.PrintableConverter"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">

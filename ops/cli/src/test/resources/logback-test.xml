@@ -5,7 +5,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Peers that are killed on purpose. -->
+  <!-- Tests kill peers on purpose. -->
   <logger name="org.apache.ratis" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>

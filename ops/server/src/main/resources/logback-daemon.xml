@@ -1,7 +1,7 @@
-<!-- Daemons in the foreground: one line an event on standard output, which the supervisor keeps. -->
+<!-- Daemons in the foreground log one line per event to standard output, for the supervisor to collect. -->
 <configuration>
   <conversionRule conversionWord="printable" class="io.oncefs.ops.daemon.PrintableConverter"/>
-  <!-- A peer that is down is news for a while, not several times a second. -->
+  <!-- Limits repeated messages about a peer that is down. -->
   <turboFilter class="io.oncefs.ops.daemon.RepeatedWarnings"/>
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>

@@ -1,7 +1,7 @@
-<!-- A whole cluster in one process: everything goes to a bounded set of files, the screen stays readable. -->
+<!-- A cluster in one process logs to a bounded set of files instead of the terminal. -->
 <configuration>
   <conversionRule conversionWord="printable" class="io.oncefs.ops.daemon.PrintableConverter"/>
-  <!-- A peer that is down is news for a while, not several times a second. -->
+  <!-- Limits repeated messages about a peer that is down. -->
   <turboFilter class="io.oncefs.ops.daemon.RepeatedWarnings"/>
   <appender name="file" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${oncefs.log.file}</file>

@@ -119,9 +119,10 @@ class MonitoringTest {
             .redirectInput(metrics.toFile())
             .redirectErrorStream(true)
             .start();
-    String said = new String(promtool.getInputStream().readAllBytes(), UTF_8);
-    assertEquals(said.isEmpty(), promtool.waitFor() == 0, said);
-    return said.lines()
+    String findings = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(findings.isEmpty(), promtool.waitFor() == 0, findings);
+    return findings
+        .lines()
         .map(line -> line.replace(" metric names should not contain abbreviated units", ""))
         .collect(Collectors.toSet());
   }

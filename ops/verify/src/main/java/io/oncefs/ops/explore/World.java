@@ -359,8 +359,8 @@ final class World {
   }
 
   private Step step(Output output) {
-    if (output instanceof Output.Delivered told) {
-      return new Step(Step.Kind.DELIVERED, told.part(), interner.of(told.event()));
+    if (output instanceof Output.Delivered delivered) {
+      return new Step(Step.Kind.DELIVERED, delivered.part(), interner.of(delivered.event()));
     } else if (output instanceof Output.Sent sent) {
       int message = interner.of(sent.message());
       Stream stream = sent.stream();

@@ -9,7 +9,7 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.Trouble;
+import io.oncefs.chunk.store.StoreInterceptor;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ClusterId;
@@ -45,84 +45,85 @@ class DigestVerifierTest {
     return script.position();
   }
 
-  private Outcome verified(Position at, int step) throws StoreException {
-    DigestVerifier verification = new DigestVerifier(store, script.chunk(), at);
+  private Outcome verify(Position at, int step) throws StoreException {
+    DigestVerifier verifier = new DigestVerifier(store, script.chunk(), at);
     Outcome outcome = Outcome.IN_PROGRESS;
     while (outcome == Outcome.IN_PROGRESS) {
-      outcome = verification.step(step);
+      outcome = verifier.step(step);
     }
     return outcome;
   }
 
   @Test
-  void whatWasSealedIsWholeHoweverItIsRead() throws StoreException {
+  void aSealedReplicaIsIntactAtAnyStepSize() throws StoreException {
     Position at = sealed();
-    assertEquals(Outcome.INTACT, verified(at, 1));
-    assertEquals(Outcome.INTACT, verified(at, 10_000));
-    assertEquals(Outcome.INTACT, verified(at, 1 << 20));
+    assertEquals(Outcome.INTACT, verify(at, 1));
+    assertEquals(Outcome.INTACT, verify(at, 10_000));
+    assertEquals(Outcome.INTACT, verify(at, 1 << 20));
   }
 
   @Test
-  void aDamagedByteIsFoundWhereverItIs() throws StoreException {
+  void findsDamageInTheLastByte() throws StoreException {
     Position at = sealed();
     disk.damage(script.chunk(), at.length() - 1);
-    assertThrows(StoreDamaged.class, () -> verified(at, 5_000));
+    assertThrows(StoreDamaged.class, () -> verify(at, 5_000));
   }
 
   @Test
-  void anotherDecisionIsDifferent() throws StoreException {
+  void reportsADigestThatDiffersFromTheSeal() throws StoreException {
     Position at = sealed();
     assertEquals(
-        Outcome.DIFFERENT,
-        verified(new Position(at.lsn(), at.length(), at.digest().with(1)), 5_000));
+        Outcome.DIFFERENT, verify(new Position(at.lsn(), at.length(), at.digest().with(1)), 5_000));
   }
 
   @Test
-  void whatIsNotSealedIsAbsent() throws StoreException {
+  void anUnsealedOrDroppedReplicaIsAbsent() throws StoreException {
     commit(script.create(), script.append(10));
-    assertEquals(Outcome.ABSENT, verified(script.position(), 5_000));
+    assertEquals(Outcome.ABSENT, verify(script.position(), 5_000));
     commit(new Change.Drop(script.chunk()));
-    assertEquals(Outcome.ABSENT, verified(script.position(), 5_000));
+    assertEquals(Outcome.ABSENT, verify(script.position(), 5_000));
   }
 
   @Test
-  void whatAnOpenReplicaHoldsIsWholeWhateverIsAppendedMeanwhile() throws StoreException {
+  void anOpenReplicaIsIntactDespiteConcurrentAppends() throws StoreException {
     commit(script.create(), script.append(1_000), script.append(3_000));
-    DigestVerifier verification = new DigestVerifier(store, store.replica(script.chunk()));
+    DigestVerifier verifier = new DigestVerifier(store, store.replica(script.chunk()));
     Outcome outcome = Outcome.IN_PROGRESS;
     for (int i = 0; i < 10 && outcome == Outcome.IN_PROGRESS; i++) {
-      outcome = verification.step(1);
+      outcome = verifier.step(1);
       commit(script.append(10_000));
     }
     assertEquals(Outcome.INTACT, outcome);
-    assertEquals(4_000, verification.readBytes());
+    assertEquals(4_000, verifier.readBytes());
   }
 
-  /** At any moment: before a step, or between the records of a batch and its bytes. */
+  /**
+   * The truncation may happen before a step, or between reading a batch's records and its bytes.
+   */
   @Test
-  void anOpenReplicaThatIsCutMeanwhileIsNotCalledDamaged() throws StoreException {
+  void aConcurrentTruncationIsNotReportedAsDamage() throws StoreException {
     commit(script.create());
     for (int i = 0; i < 20; i++) {
       commit(script.append(1_000));
     }
-    Change cut = script.sealAt(10);
-    ChunkStore cutBehindALook =
-        Trouble.behind(
+    Change seal = script.sealAt(10);
+    ChunkStore truncatingStore =
+        StoreInterceptor.afterCalls(
             store,
-            (call, about) -> {
+            (call, argument) -> {
               if (call.equals("records")) {
-                commit(cut);
+                commit(seal);
               }
             });
     DigestVerifier before = new DigestVerifier(store, store.replica(script.chunk()));
-    DigestVerifier between = new DigestVerifier(cutBehindALook, store.replica(script.chunk()));
+    DigestVerifier between = new DigestVerifier(truncatingStore, store.replica(script.chunk()));
     assertEquals(Outcome.IN_PROGRESS, before.step(5_000));
     assertEquals(Outcome.ABSENT, between.step(1 << 20));
     assertEquals(Outcome.ABSENT, before.step(5_000));
   }
 
   @Test
-  void framesForACopyAreTheBatchesAsTheyWereStored() throws StoreException {
+  void copyFramesHoldTheStoredBatches() throws StoreException {
     Position at = sealed();
     List<Position> ends = new ArrayList<>();
     Position next = Position.ZERO;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class InboxTest {
   private static final int MAX = 16;
 
-  private final List<ChunkReply> answers = new ArrayList<>();
+  private final List<ChunkReply> replies = new ArrayList<>();
   private final Inbox inbox =
       new Inbox(
           new EngineSettings(1, 1, 1 << 20, MAX),
@@ -35,16 +35,16 @@ class InboxTest {
           () -> {});
 
   @Test
-  void questionsAreBoundedAndWhatEndsTroubleIsNot() {
+  void limitsQueriesButNotFences() {
     for (int i = 1; i <= MAX; i++) {
-      inbox.request(new CommittedLength(new ChunkId(i)), answers::add);
+      inbox.request(new CommittedLength(new ChunkId(i)), replies::add);
     }
-    assertEquals(List.of(), answers);
-    inbox.request(new CommittedLength(new ChunkId(99)), answers::add);
+    assertEquals(List.of(), replies);
+    inbox.request(new CommittedLength(new ChunkId(99)), replies::add);
     assertEquals(
-        Refused.Code.OVERLOADED, assertInstanceOf(Refused.class, answers.remove(0)).code());
-    inbox.request(new Fence(new ChunkId(99)), answers::add);
-    assertEquals(List.of(), answers);
+        Refused.Code.OVERLOADED, assertInstanceOf(Refused.class, replies.remove(0)).code());
+    inbox.request(new Fence(new ChunkId(99)), replies::add);
+    assertEquals(List.of(), replies);
   }
 
   private static Append append() {
@@ -56,26 +56,26 @@ class InboxTest {
   }
 
   @Test
-  void whatClaimsToBeOfATurnIsBoundedToo() {
+  void limitsDirectWritesSeparately() {
     for (int i = 0; i <= MAX; i++) {
-      inbox.request(append().preparedTo(Position.ZERO), answers::add);
+      inbox.request(append().preparedTo(Position.ZERO), replies::add);
     }
-    assertEquals(1, answers.size());
-    inbox.request(append(), answers::add);
-    assertEquals(1, answers.size(), "other appends have their own room");
+    assertEquals(1, replies.size());
+    inbox.request(append(), replies::add);
+    assertEquals(1, replies.size(), "ordinary appends have their own limit");
   }
 
   @Test
-  void whatAWriterDoesWhoseTurnItIsIsNotCrowdedOutByOtherAppends() {
+  void ordinaryAppendsDoNotCrowdOutDirectWrites() {
     Append append = append();
     for (int i = 1; i <= MAX; i++) {
-      inbox.request(append, answers::add);
+      inbox.request(append, replies::add);
     }
-    assertEquals(List.of(), answers);
-    inbox.request(append.preparedTo(Position.ZERO), answers::add);
-    inbox.request(new ReturnTurn(new ChunkId(1), Position.ZERO, true), answers::add);
-    assertEquals(List.of(), answers, "a refusal would end the chunk");
-    inbox.request(append, answers::add);
-    assertEquals(1, answers.size());
+    assertEquals(List.of(), replies);
+    inbox.request(append.preparedTo(Position.ZERO), replies::add);
+    inbox.request(new ReturnTurn(new ChunkId(1), Position.ZERO, true), replies::add);
+    assertEquals(List.of(), replies, "a refusal would end the chunk");
+    inbox.request(append, replies::add);
+    assertEquals(1, replies.size());
   }
 }

@@ -12,7 +12,7 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.ReadFailed;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.Trouble;
+import io.oncefs.chunk.store.StoreInterceptor;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ChunkId;
@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is read beside a drop: the store has let go, the shard has not said so yet. */
+/** Tests reads, including those that race with a drop that the shard has not published yet. */
 class ReadExecutorTest {
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
@@ -49,12 +49,13 @@ class ReadExecutorTest {
   private final ChunkScript script = new ChunkScript(3);
   private final ChunkId chunk = script.chunk();
   private final ReplicaViews views = new ReplicaViews();
-  private Runnable behindALook = () -> {};
+  private Runnable afterLookup = () -> {};
   private final ReadExecutor readers =
-      new ReadExecutor(host, watched(), views, Nobody.outside(), EngineMeter.NONE, 1);
+      new ReadExecutor(
+          host, storeWithHook(), views, FailingEffectSink.create(), EngineMeter.NONE, 1);
 
   @BeforeEach
-  void aSealedReplica() throws StoreException {
+  void storeASealedReplica() throws StoreException {
     commit(script.create(), script.append(10), script.append(20, 30));
     commit(script.sealAt(3));
   }
@@ -76,24 +77,24 @@ class ReadExecutorTest {
   }
 
   private ChunkReply find() {
-    return answer(
+    return awaitReply(
         to ->
             readers.find(
                 new FindRecords(chunk, WriterId.named("nobody"), new WriterEpoch(1), 0, 99, 0, 10),
                 to));
   }
 
-  private ChunkReply answer(Consumer<Consumer<ChunkReply>> ask) {
+  private ChunkReply awaitReply(Consumer<Consumer<ChunkReply>> ask) {
     List<ChunkReply> replies = new ArrayList<>();
     ask.accept(replies::add);
     while (replies.isEmpty()) {
-      assertTrue(scheduler.step(), "no answer comes");
+      assertTrue(scheduler.step(), "no reply arrived");
     }
     return replies.get(0);
   }
 
   @Test
-  void whatASealedReplicaDoesNotHoldIsAProof() {
+  void aSealedReplicaConfirmsThatARecordIsAbsent() {
     FoundRecords found = assertInstanceOf(FoundRecords.class, find());
     assertEquals(List.of(), found.results());
   }
@@ -107,10 +108,10 @@ class ReadExecutorTest {
       commit(many.append(1));
     }
     commit(many.sealAt(batches + 1));
-    FindRecords nobodys =
+    FindRecords unknownWriter =
         new FindRecords(many.chunk(), WriterId.named("nobody"), new WriterEpoch(1), 0, 99, 0, 10);
     List<ChunkReply> replies = new ArrayList<>();
-    readers.find(nobodys, replies::add);
+    readers.find(unknownWriter, replies::add);
     readers.inspect(new Inspect(chunk), replies::add);
     while (scheduler.step()) {}
     assertInstanceOf(Inspected.class, replies.get(0));
@@ -118,74 +119,83 @@ class ReadExecutorTest {
   }
 
   @Test
-  void whatIsNotFoundInAReplicaThatIsGoneIsNone() {
-    views.cacheSealed(viewNow());
+  void aDroppedReplicaRefusesARecordSearch() {
+    views.cacheSealed(currentView());
     drop();
     assertEquals(Refused.Code.NOT_HERE, assertInstanceOf(Refused.class, find()).code());
   }
 
   @Test
-  void aReplicaThatWasLookedUpBeforeItsDropIsNotRememberedAfterIt() {
-    behindALook =
+  void doesNotCacheAReplicaDroppedDuringItsLookup() {
+    afterLookup =
         () -> {
-          behindALook = () -> {};
+          afterLookup = () -> {};
           drop();
-          views.release(viewNow());
+          views.release(currentView());
         };
-    answer(to -> readers.inspect(new Inspect(chunk), to));
-    Inspected again =
-        assertInstanceOf(Inspected.class, answer(to -> readers.inspect(new Inspect(chunk), to)));
-    assertEquals(ReplicaState.FENCED, again.state());
+    awaitReply(to -> readers.inspect(new Inspect(chunk), to));
+    Inspected second =
+        assertInstanceOf(
+            Inspected.class, awaitReply(to -> readers.inspect(new Inspect(chunk), to)));
+    assertEquals(ReplicaState.FENCED, second.state());
   }
 
   @Test
-  void aReplicaWhoseStateIsDamagedHidesNoOtherInAList() throws StoreException {
-    ChunkScript behind = new ChunkScript(7);
-    commit(behind.create());
-    Trouble badState =
-        (call, about) -> {
-          if (call.equals("replicas") && chunk.equals(about)) {
+  void aListingSkipsAndReportsADamagedReplica() throws StoreException {
+    ChunkScript later = new ChunkScript(7);
+    commit(later.create());
+    StoreInterceptor damagedState =
+        (call, argument) -> {
+          if (call.equals("replicas") && chunk.equals(argument)) {
             throw new StoreDamaged(chunk, 0, "its state cannot be read", null);
           }
         };
     List<ChunkId> damaged = new ArrayList<>();
-    EffectSink outside =
-        new DeafOutside() {
+    EffectSink effectSink =
+        new NoOpEffectSink() {
           @Override
-          public void reportDamage(ChunkId which) {
-            damaged.add(which);
+          public void reportDamage(ChunkId reported) {
+            damaged.add(reported);
           }
         };
-    ReadExecutor some =
-        new ReadExecutor(host, Trouble.in(store, badState), views, outside, EngineMeter.NONE, 1);
+    ReadExecutor executor =
+        new ReadExecutor(
+            host,
+            StoreInterceptor.beforeCalls(store, damagedState),
+            views,
+            effectSink,
+            EngineMeter.NONE,
+            1);
     ChunkReply.Replicas page =
         assertInstanceOf(
-            ChunkReply.Replicas.class, answer(to -> some.list(new ListReplicas(chunk, 10), to)));
+            ChunkReply.Replicas.class,
+            awaitReply(to -> executor.list(new ListReplicas(chunk, 10), to)));
     assertEquals(
-        List.of(behind.chunk()), page.replicas().stream().map(each -> each.chunk()).toList());
+        List.of(later.chunk()), page.replicas().stream().map(each -> each.chunk()).toList());
     assertTrue(page.complete());
     assertEquals(List.of(chunk), damaged);
   }
 
   @Test
-  void whatCannotBeReadNowIsNeitherGoodNorBad() {
-    Trouble noFileOpens =
-        (call, about) -> {
+  void aTransientReadFailureIsReportedAsUnavailable() {
+    StoreInterceptor failReads =
+        (call, argument) -> {
           if (call.equals("read")) {
             throw new ReadFailed("too many open files", null);
           }
         };
-    ChunkStore hindered = Trouble.in(store, noFileOpens);
-    ReadExecutor readersInTrouble =
-        new ReadExecutor(host, hindered, views, Nobody.outside(), EngineMeter.NONE, 1);
+    ChunkStore failingStore = StoreInterceptor.beforeCalls(store, failReads);
+    ReadExecutor failingReaders =
+        new ReadExecutor(
+            host, failingStore, views, FailingEffectSink.create(), EngineMeter.NONE, 1);
     ChunkReply verified =
-        answer(to -> readersInTrouble.verify(new Verify(chunk, script.position()), to));
+        awaitReply(to -> failingReaders.verify(new Verify(chunk, script.position()), to));
     assertEquals(Refused.Code.UNAVAILABLE, assertInstanceOf(Refused.class, verified).code());
-    ChunkReply read = answer(to -> readersInTrouble.read(new Read(chunk, 0, 10, 0, 0), to));
+    ChunkReply read = awaitReply(to -> failingReaders.read(new Read(chunk, 0, 10, 0, 0), to));
     assertEquals(Refused.Code.UNAVAILABLE, assertInstanceOf(Refused.class, read).code());
   }
 
-  private ReplicaView viewNow() {
+  private ReplicaView currentView() {
     try {
       ReplicaView view = ChunkLoader.view(store, chunk);
       assertNotNull(view);
@@ -195,29 +205,29 @@ class ReadExecutorTest {
     }
   }
 
-  /** The store, with something happening behind each look at a replica. */
-  private ChunkStore watched() {
-    return Trouble.behind(
+  /** Returns the store, wrapped to run a hook after each replica lookup. */
+  private ChunkStore storeWithHook() {
+    return StoreInterceptor.afterCalls(
         store,
-        (call, about) -> {
+        (call, argument) -> {
           if (call.equals("replica")) {
-            behindALook.run();
+            afterLookup.run();
           }
         });
   }
 
   @Test
-  void thatAReplicaWasReadWholeIsMadeKnown() {
-    List<ChunkId> whole = new ArrayList<>();
-    EffectSink outside =
-        new DeafOutside() {
+  void reportsAVerifiedReplicaAsIntact() {
+    List<ChunkId> intact = new ArrayList<>();
+    EffectSink effectSink =
+        new NoOpEffectSink() {
           @Override
-          public void reportIntact(ChunkId which) {
-            whole.add(which);
+          public void reportIntact(ChunkId reported) {
+            intact.add(reported);
           }
         };
-    ReadExecutor heard = new ReadExecutor(host, store, views, outside, EngineMeter.NONE, 1);
-    answer(to -> heard.verify(new Verify(chunk, script.position()), to));
-    assertEquals(List.of(chunk), whole);
+    ReadExecutor executor = new ReadExecutor(host, store, views, effectSink, EngineMeter.NONE, 1);
+    awaitReply(to -> executor.verify(new Verify(chunk, script.position()), to));
+    assertEquals(List.of(chunk), intact);
   }
 }

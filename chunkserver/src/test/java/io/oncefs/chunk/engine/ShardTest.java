@@ -15,9 +15,9 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreInterceptor;
 import io.oncefs.chunk.store.StoredReplica;
-import io.oncefs.chunk.store.Trouble;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
@@ -47,14 +47,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a shard does on the thread that brings a request, and what it leaves to its own. */
+/**
+ * Tests which work a shard does on the caller's thread and which on its own, and how it groups
+ * writes.
+ */
 class ShardTest {
   private static final FirstBatch FIRST =
       new FirstBatch(chunkLedBy(SECOND, HERE, THIRD), WriterTable.EMPTY);
   private static final Position AFTER_FIRST = FIRST.after(Position.ZERO);
 
   private final ManualLoop loop = ManualLoop.withoutTimers();
-  private final ManualLoop disk = ManualLoop.withoutTimers();
+  private final ManualLoop diskLoop = ManualLoop.withoutTimers();
   private final Host host =
       new Host() {
         @Override
@@ -88,8 +91,8 @@ class ShardTest {
         }
       };
 
-  private final EffectSink outside =
-      new DeafOutside() {
+  private final EffectSink effectSink =
+      new NoOpEffectSink() {
         @Override
         public void send(
             Destination to,
@@ -101,33 +104,35 @@ class ShardTest {
 
         @Override
         public void afterReading(Runnable task) {
-          if (reading == null) {
+          if (deferredTasks == null) {
             task.run();
           } else {
-            reading.add(task);
+            deferredTasks.add(task);
           }
         }
       };
 
-  /** What waits for the end of what a network thread reads; null on other threads. */
-  private @Nullable List<Runnable> reading;
+  /**
+   * The tasks deferred until a network thread finishes reading, or null to act as any other thread.
+   */
+  private @Nullable List<Runnable> deferredTasks;
 
-  private final MemoryDisk medium = new MemoryDisk(new ClusterId(new Id128(1, 1)), HERE);
-  private final ChunkStore store = Trouble.in(medium.open(), this::onCall);
+  private final MemoryDisk memoryDisk = new MemoryDisk(new ClusterId(new Id128(1, 1)), HERE);
+  private final ChunkStore store = StoreInterceptor.beforeCalls(memoryDisk.open(), this::onCall);
   private boolean unreadable;
   private int recordScans;
   private final List<Sent> sent = new ArrayList<>();
 
   private record Sent(ChunkRequest request, CallListener<ChunkReply> listener) {}
 
-  private final CoreFixture.MutableContext standing = new CoreFixture.MutableContext();
+  private final CoreFixture.MutableContext context = new CoreFixture.MutableContext();
   private final ReplicaViews views = new ReplicaViews();
   private final Shard shard = shard();
 
-  private void onCall(String call, Object about) throws StoreDamaged {
+  private void onCall(String call, Object argument) throws StoreDamaged {
     recordScans += call.equals("records") ? 1 : 0;
     if (unreadable && call.equals("replica")) {
-      throw new StoreDamaged((ChunkId) about, 0, "its state cannot be read", null);
+      throw new StoreDamaged((ChunkId) argument, 0, "its state cannot be read", null);
     }
   }
 
@@ -136,11 +141,11 @@ class ShardTest {
         loop,
         host,
         store,
-        new DiskCommitter(disk, store),
-        standing,
+        new DiskCommitter(diskLoop, store),
+        context,
         views,
-        new ReadExecutor(host, store, views, outside, EngineMeter.NONE, 1),
-        outside,
+        new ReadExecutor(host, store, views, effectSink, EngineMeter.NONE, 1),
+        effectSink,
         EngineMeter.NONE,
         EngineSettings.DEFAULT);
   }
@@ -153,9 +158,9 @@ class ShardTest {
 
   /** Runs the shard and its disk until there is nothing to do. */
   private void runAll() {
-    while (!loop.isIdle() || !disk.isIdle()) {
+    while (!loop.isIdle() || !diskLoop.isIdle()) {
       loop.runAll();
-      disk.runAll();
+      diskLoop.runAll();
     }
   }
 
@@ -177,16 +182,16 @@ class ShardTest {
   }
 
   @Test
-  void whatHasToBeLookedUpIsLeftToTheShardsOwnThread() {
+  void loadsAnUnknownChunkOnTheShardThread() {
     List<ChunkReply> first = ask(prepare(Position.ZERO, FIRST, 0));
-    disk.runAll();
+    diskLoop.runAll();
     assertEquals(List.of(), first);
     runAll();
     assertInstanceOf(ChunkReply.Vote.class, first.get(0));
 
     List<ChunkReply> second = ask(prepare(AFTER_FIRST, batch(1), 0));
     assertEquals(List.of(), second);
-    disk.runAll();
+    diskLoop.runAll();
     assertInstanceOf(ChunkReply.Vote.class, second.get(0));
   }
 
@@ -197,15 +202,15 @@ class ShardTest {
     ask(prepare(AFTER_FIRST, batch(1), 0));
     ask(prepare(afterOne, batch(2), 0));
     runAll();
-    List<ChunkReply> told = ask(new ChunkRequest.FetchWriters(FIRST.chunk().chunk(), afterOne));
+    List<ChunkReply> fetched = ask(new ChunkRequest.FetchWriters(FIRST.chunk().chunk(), afterOne));
     runAll();
-    WriterTable table = assertInstanceOf(ChunkReply.Writers.class, told.get(0)).table();
+    WriterTable table = assertInstanceOf(ChunkReply.Writers.class, fetched.get(0)).table();
     assertEquals(1, table.rows().get(0).lastSequence());
     assertEquals(0, recordScans);
   }
 
   @Test
-  void whatArrivesWhileTheDiskWritesIsHeardAndStoredNext() {
+  void requestsThatArriveDuringAWriteJoinTheNextUnit() {
     ask(prepare(Position.ZERO, FIRST, 0));
     runAll();
     Position afterOne = batch(1).after(AFTER_FIRST);
@@ -217,7 +222,7 @@ class ShardTest {
     loop.runAll();
     assertEquals(ChunkReply.Refused.Code.FENCED, codeOf(late));
 
-    disk.runOne();
+    diskLoop.runOne();
     assertEquals(new ChunkReply.Vote(afterOne), one.get(0));
     assertEquals(List.of(), two);
     assertEquals(List.of(), fence);
@@ -228,27 +233,27 @@ class ShardTest {
   }
 
   @Test
-  void whatWasReadAtOnceIsStoredAtOnce() {
+  void requestsFromOneNetworkReadShareAUnit() {
     ask(prepare(Position.ZERO, FIRST, 0));
     runAll();
     Position afterOne = batch(1).after(AFTER_FIRST);
-    List<Runnable> atTheEnd = new ArrayList<>();
-    reading = atTheEnd;
+    List<Runnable> tasks = new ArrayList<>();
+    deferredTasks = tasks;
     List<ChunkReply> one = ask(prepare(AFTER_FIRST, batch(1), 0));
     List<ChunkReply> two = ask(prepare(afterOne, batch(2), 0));
-    reading = null;
-    atTheEnd.forEach(Runnable::run);
+    deferredTasks = null;
+    tasks.forEach(Runnable::run);
     loop.runAll();
-    disk.runOne();
+    diskLoop.runOne();
     assertEquals(new ChunkReply.Vote(afterOne), one.get(0));
     assertEquals(new ChunkReply.Vote(batch(2).after(afterOne)), two.get(0));
   }
 
   @Test
-  void withoutRoomForOneUnitTheNextIsTakenBackToo() {
+  void aFullDiskAlsoRollsBackTheNextUnit() {
     ask(prepare(Position.ZERO, FIRST, 0));
     runAll();
-    medium.faults().fullOnce();
+    memoryDisk.faults().fullOnce();
     List<ChunkReply> one = ask(prepare(AFTER_FIRST, batch(1), 0));
     List<ChunkReply> two = ask(prepare(batch(1).after(AFTER_FIRST), batch(2), 0));
     runAll();
@@ -261,12 +266,12 @@ class ShardTest {
   }
 
   @Test
-  void aFenceForWantOfSpaceIsToldToNobodyBeforeItIsDurable() {
+  void aFenceCausedByAFullDiskIsReportedOnlyOnceDurable() {
     ask(prepare(Position.ZERO, FIRST, 0));
     runAll();
-    medium.faults().fullOnce();
+    memoryDisk.faults().fullOnce();
     ask(prepare(AFTER_FIRST, batch(1), 0));
-    disk.runOne();
+    diskLoop.runOne();
     List<ChunkReply> fence = ask(new ChunkRequest.Fence(FIRST.chunk().chunk()));
     loop.runAll();
     assertEquals(List.of(), fence);
@@ -275,12 +280,12 @@ class ShardTest {
   }
 
   @Test
-  void nobodyIsToldOfAReplicaThatWasDroppedBelowTheFloor() {
+  void aReplicaDroppedBelowTheFloorLeavesNoView() {
     ChunkId chunk = FIRST.chunk().chunk();
     ask(prepare(Position.ZERO, FIRST, 0));
     ask(new ChunkRequest.Sealed(chunk, AFTER_FIRST));
     runAll();
-    standing.floor = chunk.value() + 1;
+    context.floor = chunk.value() + 1;
     List<ChunkReply> dropped = new ArrayList<>();
     shard.enqueue(chunk, (core, now, effects) -> core.onDrop(dropped::add, effects), dropped::add);
     runAll();
@@ -289,11 +294,11 @@ class ShardTest {
   }
 
   @Test
-  void whatCannotBeReadCanBeDroppedAndNothingElse() throws StoreException {
+  void anUnreadableReplicaCanOnlyBeDropped() throws StoreException {
     ChunkScript script = new ChunkScript(7);
     ChunkId chunk = script.chunk();
-    store.commit(StoreRig.unit(script.create(), script.append(10)));
-    store.commit(StoreRig.unit(script.sealAt(2)));
+    store.commit(StoreFixture.unit(script.create(), script.append(10)));
+    store.commit(StoreFixture.unit(script.sealAt(2)));
     unreadable = true;
     List<ChunkReply> fence = ask(new ChunkRequest.Fence(chunk));
     runAll();
@@ -314,16 +319,17 @@ class ShardTest {
   }
 
   @Test
-  void whatMayFoldAWriterTableIsLeftToTheShardsOwnThread() {
+  void requestsThatMayBuildAWriterTableRunOnTheShardThread() {
     ask(prepare(Position.ZERO, FIRST, 0));
     runAll();
     Position wrong = batch(1).after(AFTER_FIRST);
 
-    // Both are refused without the disk, so on a borrowed thread they would be answered at once.
-    List<ChunkReply> again = ask(prepare(Position.ZERO, FIRST, 0));
-    assertEquals(List.of(), again);
+    // Both requests are refused without disk access, so the caller's thread would answer them
+    // immediately.
+    List<ChunkReply> duplicate = ask(prepare(Position.ZERO, FIRST, 0));
+    assertEquals(List.of(), duplicate);
     runAll();
-    assertEquals(1, again.size());
+    assertEquals(1, duplicate.size());
     List<ChunkReply> table = ask(new ChunkRequest.FetchWriters(FIRST.chunk().chunk(), wrong));
     assertEquals(List.of(), table);
     runAll();
@@ -331,7 +337,7 @@ class ShardTest {
   }
 
   @Test
-  void aWriterTableThatWasAskedForIsFoldedOnTheShardsOwnThread() {
+  void aFetchedWriterTableIsLoadedOnTheShardThread() {
     ChunkDescription led = chunkLedBy(HERE, SECOND, THIRD);
     ChunkId before = new ChunkId(led.chunk().value() - 1);
     ask(
@@ -355,10 +361,10 @@ class ShardTest {
   }
 
   @Test
-  void aLoneRequestIsHeardAtOnceAndOneAmongOthersTogetherWithThem() {
+  void handlesALoneRequestInlineAndQueuesConcurrentOnes() {
     ask(prepare(Position.ZERO, FIRST, 0));
     runAll();
-    // It stands elsewhere: refused without the disk.
+    // The replica is at another position, so it refuses the prepare without disk access.
     Position wrong = batch(1).after(AFTER_FIRST);
     assertInstanceOf(ChunkReply.Refused.class, ask(prepare(wrong, batch(2), 0)).get(0));
 

@@ -16,61 +16,61 @@ import org.junit.jupiter.api.Test;
 class WriterTableLoaderTest {
   private static final ChunkReply TABLE = new ChunkReply.Writers(WriterTable.EMPTY);
 
-  private final ManualLoop folds = new ManualLoop();
+  private final ManualLoop loaderLoop = new ManualLoop();
   private final ManualLoop timers = new ManualLoop();
-  private final WriterTableLoader tables = new WriterTableLoader(timers);
-  private int folded;
+  private final WriterTableLoader loader = new WriterTableLoader(timers);
+  private int loads;
 
   private List<ChunkReply> ask(int chunk) {
-    List<ChunkReply> answers = new ArrayList<>();
-    tables.get(
+    List<ChunkReply> replies = new ArrayList<>();
+    loader.get(
         new WriterTableLoader.Key(new ChunkId(chunk), Position.ZERO),
-        folds,
+        loaderLoop,
         () -> {
-          folded++;
+          loads++;
           return TABLE;
         },
-        answers::add);
-    return answers;
+        replies::add);
+    return replies;
   }
 
   @Test
-  void aTableMadeInTimeIsAnsweredOnceAndNotKept() {
-    List<ChunkReply> answers = ask(1);
-    folds.runAll();
+  void aTableLoadedInTimeIsNotCached() {
+    List<ChunkReply> replies = ask(1);
+    loaderLoop.runAll();
     timers.runAll();
-    assertEquals(List.of(TABLE), answers);
+    assertEquals(List.of(TABLE), replies);
     ask(1);
-    folds.runAll();
-    assertEquals(2, folded);
+    loaderLoop.runAll();
+    assertEquals(2, loads);
   }
 
   @Test
-  void whoWaitsTooLongIsToldSoAndFindsTheTableMade() {
+  void aSlowLoadTimesOutAndIsCachedForTheRetry() {
     List<ChunkReply> first = ask(1);
     timers.runAll();
     assertEquals(Refused.Code.IN_HAND, assertInstanceOf(Refused.class, first.get(0)).code());
     List<ChunkReply> second = ask(1);
-    assertEquals(List.of(), second, "it is made only once");
-    folds.runAll();
+    assertEquals(List.of(), second, "the retry joins the running load");
+    loaderLoop.runAll();
     assertEquals(List.of(TABLE), second);
     assertEquals(1, first.size());
     List<ChunkReply> third = ask(1);
-    assertEquals(List.of(TABLE), third, "whoever asked first was not the one who needs it");
-    assertEquals(1, folded);
+    assertEquals(List.of(TABLE), third, "the table stays cached after a reply");
+    assertEquals(1, loads);
     timers.runAll();
     ask(1);
-    folds.runAll();
-    assertEquals(2, folded, "it is not kept for ever");
+    loaderLoop.runAll();
+    assertEquals(2, loads, "the cached table expires");
   }
 
   @Test
-  void onlyTwoAreKept() {
+  void cachesAtMostTwoTables() {
     for (int i = 1; i <= 3; i++) {
       ask(i);
     }
     timers.runAll();
-    folds.runAll();
+    loaderLoop.runAll();
     assertEquals(List.of(TABLE), ask(3));
     assertEquals(List.of(TABLE), ask(2));
     assertEquals(List.of(), ask(1));

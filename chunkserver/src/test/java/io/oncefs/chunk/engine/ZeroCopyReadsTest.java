@@ -35,28 +35,34 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads by somebody who can send bytes from a file. */
+/** Tests reads by a caller that can send bytes straight from a file. */
 class ZeroCopyReadsTest {
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
   private final ChunkStore store =
       new MemoryDisk(new ClusterId(new Id128(1, 1)), new StoreId(new Id128(2, 2))).open();
   private final ChunkScript script = new ChunkScript(3);
-  private final FileRun lent = new NoFile();
+  private final FileRun lent = new FakeFileRun();
 
-  /** Of which offset the store lends bytes. */
+  /** The only offset at which the store lends a file run. */
   private long lendsAt = -1;
 
   private final ReadExecutor readers =
-      new ReadExecutor(host, lending(), new ReplicaViews(), Nobody.outside(), EngineMeter.NONE, 1);
+      new ReadExecutor(
+          host,
+          lendingStore(),
+          new ReplicaViews(),
+          FailingEffectSink.create(),
+          EngineMeter.NONE,
+          1);
 
-  /** The answer, and the bytes if they lie in a file. */
-  private record Heard(ChunkReply reply, FileRun bytes) {}
+  /** A reply, with its file run if the bytes are in a file. */
+  private record Result(ChunkReply reply, FileRun bytes) {}
 
-  private record NoFile() implements FileRun {
+  private record FakeFileRun() implements FileRun {
     @Override
     public FileChannel file() {
-      throw new AssertionError("nobody reads here");
+      throw new AssertionError("the file must not be read");
     }
 
     @Override
@@ -76,12 +82,12 @@ class ZeroCopyReadsTest {
 
     @Override
     public void close() {
-      fail("it is the hearer's");
+      fail("only the receiver may close the run");
     }
   }
 
   @BeforeEach
-  void aSealedReplica() throws StoreException {
+  void storeASealedReplica() throws StoreException {
     WriteUnit unit = new WriteUnit();
     for (Change each : List.of(script.create(), script.append(100))) {
       unit.add(each);
@@ -92,63 +98,63 @@ class ZeroCopyReadsTest {
     store.commit(seal);
   }
 
-  private Heard read(ChunkId chunk, long offset) {
-    List<Heard> heard = new ArrayList<>();
+  private Result read(ChunkId chunk, long offset) {
+    List<Result> results = new ArrayList<>();
     ReadAnswer answer =
         new ReadAnswer() {
           @Override
           public void accept(ChunkReply reply) {
-            heard.add(new Heard(reply, null));
+            results.add(new Result(reply, null));
           }
 
           @Override
           public void accept(ReadBytes reply, FileRun bytes) {
-            heard.add(new Heard(reply, bytes));
+            results.add(new Result(reply, bytes));
           }
         };
     readers.readZeroCopy(new Read(chunk, offset, 50, 0, 0), answer);
-    while (heard.isEmpty()) {
-      assertTrue(scheduler.step(), "no answer comes");
+    while (results.isEmpty()) {
+      assertTrue(scheduler.step(), "no reply arrived");
     }
     while (scheduler.step()) {
-      assertEquals(1, heard.size());
+      assertEquals(1, results.size());
     }
-    return heard.get(0);
+    return results.get(0);
   }
 
   @Test
   void bytesInAFileAreLent() {
     lendsAt = 7;
-    Heard heard = read(script.chunk(), 7);
-    assertSame(lent, heard.bytes());
-    assertEquals(new ReadBytes(Slice.EMPTY, 77, 100, true), heard.reply());
+    Result result = read(script.chunk(), 7);
+    assertSame(lent, result.bytes());
+    assertEquals(new ReadBytes(Slice.EMPTY, 77, 100, true), result.reply());
   }
 
   @Test
-  void othersAreRead() {
-    Heard heard = read(script.chunk(), 7);
-    assertNull(heard.bytes());
+  void bytesOutsideAFileAreCopied() {
+    Result result = read(script.chunk(), 7);
+    assertNull(result.bytes());
     Slice bytes = Slice.of(script.bytes(), 7, 50);
-    assertEquals(new ReadBytes(bytes, bytes.crc32c(), 100, true), heard.reply());
+    assertEquals(new ReadBytes(bytes, bytes.crc32c(), 100, true), result.reply());
   }
 
   @Test
-  void nothingIsLentBehindTheEnd() {
+  void nothingIsLentPastTheEnd() {
     lendsAt = 100;
-    Heard heard = read(script.chunk(), 100);
-    assertNull(heard.bytes());
-    assertEquals(new ReadBytes(Slice.EMPTY, 0, 100, true), heard.reply());
+    Result result = read(script.chunk(), 100);
+    assertNull(result.bytes());
+    assertEquals(new ReadBytes(Slice.EMPTY, 0, 100, true), result.reply());
   }
 
   @Test
-  void whoHasNoReplicaSaysSo() {
+  void refusesAReadOfAnUnknownChunk() {
     lendsAt = 7;
-    Heard heard = read(new ChunkId(9), 7);
-    assertNull(heard.bytes());
-    assertEquals(Refused.Code.NOT_HERE, assertInstanceOf(Refused.class, heard.reply()).code());
+    Result result = read(new ChunkId(9), 7);
+    assertNull(result.bytes());
+    assertEquals(Refused.Code.NOT_HERE, assertInstanceOf(Refused.class, result.reply()).code());
   }
 
-  private ChunkStore lending() {
+  private ChunkStore lendingStore() {
     return (ChunkStore)
         Proxy.newProxyInstance(
             ZeroCopyReadsTest.class.getClassLoader(),

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 class ChunkIdBoundTest {
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
-  private int asked;
-  private final ChunkIdBound ids =
+  private int masterCalls;
+  private final ChunkIdBound bound =
       new ChunkIdBound(
           new LeaderClient(
               host.newLoop("control"),
               (master, request, timeoutNanos, listener) -> {
-                asked++;
+                masterCalls++;
                 listener.onReply(described(((DescribeChunk) request).chunk()));
               },
               List.of("master")));
@@ -35,26 +35,26 @@ class ChunkIdBoundTest {
         new ChunkInfo(new ChunkDescription(chunk, new FileId(1), 0, 1, List.of(), null), null));
   }
 
-  private boolean mayBeGiven(long id) {
-    boolean may = ids.isPlausible(new ChunkId(id));
+  private boolean isPlausible(long id) {
+    boolean plausible = bound.isPlausible(new ChunkId(id));
     while (scheduler.step()) {}
-    return may;
+    return plausible;
   }
 
-  /** The oldest open chunk, and with it the floor, may stay the same for years. */
+  /** The oldest open chunk, and therefore the floor, may stay the same for years. */
   @Test
-  void nobodyIsRefusedWhileIdsAreCountedUpHoweverLowTheFloorStays() {
-    ids.observe(5);
+  void acceptsSteadilyRisingIdsWhileTheFloorStaysLow() {
+    bound.observe(5);
     for (long id = 5; id < 10 * ChunkIdBound.AHEAD_MAX; id += 100) {
-      assertTrue(mayBeGiven(id), "chunk-" + id);
+      assertTrue(isPlausible(id), "chunk-" + id);
     }
-    assertEquals(19, asked);
+    assertEquals(19, masterCalls);
   }
 
   @Test
-  void afterALongAbsenceItIsEnoughToAskOnce() {
-    assertFalse(mayBeGiven(10 * ChunkIdBound.AHEAD_MAX));
-    assertTrue(mayBeGiven(10 * ChunkIdBound.AHEAD_MAX));
-    assertEquals(1, asked);
+  void oneMasterCallCatchesUpAfterALargeJump() {
+    assertFalse(isPlausible(10 * ChunkIdBound.AHEAD_MAX));
+    assertTrue(isPlausible(10 * ChunkIdBound.AHEAD_MAX));
+    assertEquals(1, masterCalls);
   }
 }

@@ -6,18 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.core.CoreFixture;
-import io.oncefs.chunk.engine.DeafOutside;
 import io.oncefs.chunk.engine.DiskCommitter;
 import io.oncefs.chunk.engine.Engine;
 import io.oncefs.chunk.engine.EngineMeter;
 import io.oncefs.chunk.engine.EngineSettings;
+import io.oncefs.chunk.engine.NoOpEffectSink;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.ReadFailed;
 import io.oncefs.chunk.store.StoreException;
+import io.oncefs.chunk.store.StoreInterceptor;
 import io.oncefs.chunk.store.StoredReplica.Phase;
-import io.oncefs.chunk.store.Trouble;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
@@ -46,11 +46,11 @@ import java.util.Queue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two others hold the chunk and give it away batch by batch. */
+/** Tests copying a chunk, batch by batch, from two other servers. */
 class CopyTaskTest {
   private static final int BATCH_BYTES = 1_000;
 
-  /** One copy at a time, one batch a second. */
+  /** Allows one copy at a time, at one batch per second. */
   private static final CopySettings SLOW = new CopySettings(1, BATCH_BYTES);
 
   private static final int SOURCES = 2;
@@ -59,7 +59,7 @@ class CopyTaskTest {
   private final MemoryDisk disk = new MemoryDisk(new ClusterId(new Id128(1, 1)), CoreFixture.HERE);
   private final ChunkScript script = new ChunkScript(3);
 
-  /** What follows each LSN. */
+  /** The frame that a source returns for each LSN. */
   private final List<Batches> frames = sealed(script);
 
   private final Queue<Call> calls = new ArrayDeque<>();
@@ -68,9 +68,9 @@ class CopyTaskTest {
   private ChunkStore store;
   private EventLoop loop;
   private ReplicaCopier copier;
-  private boolean unreadableNow;
+  private boolean readsFail;
 
-  /** Waits at a source for the test to answer it. */
+  /** A call to a source that waits for the test to answer it. */
   private record Call(Destination to, FetchBatches request, CallListener<ChunkReply> listener) {}
 
   private static List<Batches> sealed(ChunkScript script) {
@@ -87,7 +87,7 @@ class CopyTaskTest {
   @BeforeEach
   void start() {
     host = new SimHost(scheduler, new FailOnFault());
-    store = Trouble.in(disk.open(), this::failIfUnreadable);
+    store = StoreInterceptor.beforeCalls(disk.open(), this::failIfUnreadable);
     loop = host.newLoop("control");
     Engine engine =
         new Engine(
@@ -95,7 +95,7 @@ class CopyTaskTest {
             store,
             shard -> new DiskCommitter(host.newLoop("disk-" + shard), store),
             new CoreFixture.MutableContext(),
-            new DeafOutside(),
+            new NoOpEffectSink(),
             EngineMeter.NONE,
             EngineSettings.DEFAULT);
     copier =
@@ -110,23 +110,23 @@ class CopyTaskTest {
     copier.onFinished(settled::add);
   }
 
-  private void failIfUnreadable(String call, Object about) throws ReadFailed {
-    if (unreadableNow && call.equals("read")) {
+  private void failIfUnreadable(String call, Object argument) throws ReadFailed {
+    if (readsFail && call.equals("read")) {
       throw new ReadFailed("too many open files", null);
     }
   }
 
-  private void settle() {
+  private void runUntilIdle() {
     while (scheduler.step()) {}
   }
 
   private void order(CopyOrder... orders) {
-    tell(orders);
-    settle();
+    submit(orders);
+    runUntilIdle();
   }
 
-  /** Does not wait for what comes of it. */
-  private void tell(CopyOrder... orders) {
+  /** Submits the orders without running the scheduler. */
+  private void submit(CopyOrder... orders) {
     loop.execute(() -> copier.setCommands(List.of(orders)));
   }
 
@@ -135,11 +135,11 @@ class CopyTaskTest {
     return new CopyOrder(script.chunk().value(), chunk);
   }
 
-  /** Answers what the copy waits for; returns who was asked. */
+  /** Answers the oldest call, and returns the source that it went to. */
   private Destination answer(ChunkReply reply) {
     Call call = calls.remove();
     call.listener().onReply(reply);
-    settle();
+    runUntilIdle();
     return call.to();
   }
 
@@ -147,7 +147,7 @@ class CopyTaskTest {
     return answer(new Refused(Refused.Code.NOT_HERE, 0, ""));
   }
 
-  /** Answers as a valid replica does. */
+  /** Answers the oldest call as a valid replica would. */
   private Destination serve() {
     return answer(frames.get((int) calls.element().request().fromLsn()));
   }
@@ -170,24 +170,24 @@ class CopyTaskTest {
   }
 
   @Test
-  void whereASourceDoesNotAnswerAnotherIsAsked() throws StoreException {
+  void triesAnotherSourceAfterATimeout() throws StoreException {
     order(copyOf(script));
     Call silent = calls.remove();
     silent.listener().onFailure(CallFailure.TIMEOUT, "");
-    settle();
+    runUntilIdle();
     assertNotEquals(silent.to(), serve());
     serveAll();
     assertCopied();
   }
 
-  /** Others copy from there, too: each MiB takes 3 s, and nobody waits for longer than 10 s. */
+  /** The source is busy with other copies: each MiB takes 3 s, and a call times out after 10 s. */
   @Test
-  void aSlowSourceIsAskedForLessAtATime() throws StoreException {
+  void requestsSmallerFramesFromASlowSource() throws StoreException {
     order(copyOf(script));
     while (!calls.isEmpty()) {
       if (calls.element().request().maxBytes() > 3 << 20) {
         calls.remove().listener().onFailure(CallFailure.TIMEOUT, "");
-        settle();
+        runUntilIdle();
       } else {
         serve();
       }
@@ -196,7 +196,7 @@ class CopyTaskTest {
   }
 
   @Test
-  void whereASourceFailsHalfwayAnotherGoesOn() throws StoreException {
+  void resumesFromAnotherSourceAfterAFailure() throws StoreException {
     order(copyOf(script));
     serve();
     serve();
@@ -208,22 +208,22 @@ class CopyTaskTest {
   }
 
   @Test
-  void bytesThatDoNotFitTheirChecksumAreNotStored() throws StoreException {
+  void doesNotStoreBytesWithAWrongChecksum() throws StoreException {
     order(copyOf(script));
     serve();
-    Batch whole = frames.get(1).batches().get(0);
-    byte[] bytes = whole.payload().toBytes();
+    Batch intact = frames.get(1).batches().get(0);
+    byte[] bytes = intact.payload().toBytes();
     bytes[BATCH_BYTES / 2] ^= 1;
-    Batch damaged = new Batch(whole.records(), Slice.of(bytes));
-    Destination liar = answer(new Batches(frames.get(1).before(), null, List.of(damaged)));
+    Batch damaged = new Batch(intact.records(), Slice.of(bytes));
+    Destination corrupt = answer(new Batches(frames.get(1).before(), null, List.of(damaged)));
     assertEquals(1, calls.element().request().fromLsn());
-    assertNotEquals(liar, serve());
+    assertNotEquals(corrupt, serve());
     serveAll();
     assertCopied();
   }
 
   @Test
-  void aSourceThatSaysThereIsNoMoreIsLeft() throws StoreException {
+  void triesAnotherSourceAfterAnEmptyFrame() throws StoreException {
     order(copyOf(script));
     serve();
     Destination idle = answer(new Batches(frames.get(1).before(), null, List.of()));
@@ -232,9 +232,9 @@ class CopyTaskTest {
     assertCopied();
   }
 
-  /** Its checksums fit: only the digest of the decision tells. */
+  /** The batch has valid checksums, so only the digest in the seal decision exposes it. */
   @Test
-  void anotherHistoryIsNeverSealed() throws StoreException {
+  void neverSealsADivergedCopy() throws StoreException {
     order(copyOf(script));
     serve();
     serve();
@@ -245,7 +245,7 @@ class CopyTaskTest {
   }
 
   @Test
-  void whenAllSourcesHaveFailedThreeTimesTheCopyIsGivenUp() {
+  void givesUpAfterThreeFailuresOfEachSource() {
     order(copyOf(script));
     for (int i = 0; i < 3 * SOURCES; i++) {
       assertEquals(List.of(), settled);
@@ -255,7 +255,7 @@ class CopyTaskTest {
   }
 
   @Test
-  void aCopyThatGetsOnIsNotGivenUp() throws StoreException {
+  void progressResetsTheFailureCount() throws StoreException {
     order(copyOf(script));
     while (!calls.isEmpty()) {
       for (int i = 1; i < 3 * SOURCES; i++) {
@@ -267,7 +267,7 @@ class CopyTaskTest {
   }
 
   @Test
-  void afterARestartACopyGoesOnWhereItStands() throws StoreException {
+  void resumesAfterARestart() throws StoreException {
     order(copyOf(script));
     serve();
     serve();
@@ -278,9 +278,9 @@ class CopyTaskTest {
     assertCopied();
   }
 
-  /** The master may not have heard of it. */
+  /** The master may have missed the first report. */
   @Test
-  void aCopyThatWasCompleteBeforeARestartIsToldAgain() throws StoreException {
+  void reportsACompleteCopyAgainAfterARestart() throws StoreException {
     order(copyOf(script));
     serveAll();
     restart();
@@ -289,7 +289,7 @@ class CopyTaskTest {
   }
 
   @Test
-  void whatWasCompleteAndHasGoneBadIsNoCopy() {
+  void reportsADamagedCompleteCopyAsNotCopied() {
     order(copyOf(script));
     serveAll();
     restart();
@@ -298,16 +298,16 @@ class CopyTaskTest {
     assertSettled(Kind.NOT_COPIED, script.position());
   }
 
-  /** It may be as good as any: then it need not be made again. */
+  /** The copy may be intact, in which case it need not be repeated. */
   @Test
-  void whatWasCompleteAndCannotBeReadNowIsLookedAtAgain() throws StoreException {
+  void rechecksACompleteCopyAfterATransientReadFailure() throws StoreException {
     order(copyOf(script));
     serveAll();
     restart();
-    unreadableNow = true;
+    readsFail = true;
     order(copyOf(script));
     assertEquals(List.of(), settled);
-    unreadableNow = false;
+    readsFail = false;
     order(copyOf(script));
     assertCopied();
   }
@@ -321,14 +321,14 @@ class CopyTaskTest {
   }
 
   @Test
-  void nothingIsFetchedForADiskThatAppendsWillFill() {
+  void fetchesNothingOnANearlyFullDisk() {
     disk.setCapacity(BATCH_BYTES * 100);
     order(copyOf(script));
     assertSettled(Kind.NOT_COPIED, Position.ZERO);
   }
 
   @Test
-  void whereTheDiskIsFullNoOtherSourceHelps() {
+  void givesUpImmediatelyOnAFullDisk() {
     order(copyOf(script));
     serve();
     disk.faults().fullOnce();
@@ -337,37 +337,37 @@ class CopyTaskTest {
   }
 
   @Test
-  void whatIsNotWantedAnyMoreMakesRoomForTheNext() throws StoreException {
+  void cancellingACopyStartsTheNext() throws StoreException {
     ChunkScript next = new ChunkScript(4);
     sealed(next);
     order(copyOf(script), copyOf(next));
     assertEquals(1, calls.size());
     order(copyOf(next));
     serve();
-    assertNull(store.replica(script.chunk()), "it came too late");
+    assertNull(store.replica(script.chunk()), "the frame arrived after the cancellation");
     assertEquals(next.chunk(), calls.element().request().chunk());
     assertEquals(List.of(), settled);
   }
 
   @Test
-  void whatIsNotWantedAnyMoreIsFetchedFromNobody() {
-    tell(copyOf(script));
-    tell();
-    settle();
+  void aCancelledCopyFetchesNothing() {
+    submit(copyOf(script));
+    submit();
+    runUntilIdle();
     assertTrue(calls.isEmpty());
   }
 
   @Test
-  void whatWaitsAndIsNotWantedAnyMoreIsNotBegun() throws StoreException {
+  void aCancelledQueuedCopyNeverStarts() throws StoreException {
     order(copyOf(script), copyOf(new ChunkScript(4)));
     order(copyOf(script));
     serveAll();
     assertCopied();
   }
 
-  /** It may be dropped by then, and must not come back. */
+  /** The replica may have been dropped by then, and must not reappear. */
   @Test
-  void whatIsNotWantedAnyMoreIsNotStoredWhenItsTimeComes() throws StoreException {
+  void aCancelledCopyDoesNotStoreAThrottledFrame() throws StoreException {
     order(copyOf(script));
     serve();
     serve();

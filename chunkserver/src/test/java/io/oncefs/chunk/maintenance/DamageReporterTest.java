@@ -29,66 +29,66 @@ class DamageReporterTest {
 
   private final SimScheduler scheduler = new SimScheduler(1);
   private final EventLoop loop = new SimHost(scheduler, new FailOnFault()).newLoop("control");
-  private final List<MasterRequest> asked = new ArrayList<>();
+  private final List<MasterRequest> requests = new ArrayList<>();
   private final LeaderClient leader =
       new LeaderClient(
           loop,
           (master, request, timeoutNanos, listener) -> {
-            asked.add(request);
+            requests.add(request);
             listener.onReply(new Noted());
           },
           List.of("master"));
-  private ChunkReply here = new Refused(Refused.Code.CORRUPT, 0, "a flipped bit");
-  private final DamageReporter reports =
-      new DamageReporter(loop, leader, STORE, (inspect, answer) -> answer.accept(here));
+  private ChunkReply localReply = new Refused(Refused.Code.CORRUPT, 0, "a flipped bit");
+  private final DamageReporter reporter =
+      new DamageReporter(loop, leader, STORE, (inspect, answer) -> answer.accept(localReply));
 
-  private void pass(long seconds) {
-    boolean[] over = new boolean[1];
-    scheduler.after(TimeUnit.SECONDS.toNanos(seconds), () -> over[0] = true);
-    while (!over[0]) {
+  private void advanceSeconds(long seconds) {
+    boolean[] elapsed = new boolean[1];
+    scheduler.after(TimeUnit.SECONDS.toNanos(seconds), () -> elapsed[0] = true);
+    while (!elapsed[0]) {
       scheduler.step();
     }
   }
 
   @Test
-  void aDamagedReplicaIsReportedEveryMinuteUntilItIsGoneHoweverManyMeetIt() {
+  void reportsADamagedReplicaOncePerMinuteUntilItIsDropped() {
     for (int i = 0; i < 100; i++) {
-      reports.damaged(CHUNK);
+      reporter.damaged(CHUNK);
     }
-    pass(150);
-    here = new Inspected(ReplicaState.ABSENT, Position.ZERO, 0, null);
-    pass(600);
+    advanceSeconds(150);
+    localReply = new Inspected(ReplicaState.ABSENT, Position.ZERO, 0, null);
+    advanceSeconds(600);
     ReportDamage report = new ReportDamage(CHUNK, STORE);
-    assertEquals(List.of(report, report, report), asked);
+    assertEquals(List.of(report, report, report), requests);
   }
 
   @Test
-  void whatWasReadWholeIsReportedTwiceAndNoMore() {
-    reports.damaged(CHUNK);
-    reports.intact(CHUNK);
-    pass(600);
-    assertEquals(2, asked.size());
+  void reportsOnlyTwiceIfTheReplicaProvesIntact() {
+    reporter.damaged(CHUNK);
+    reporter.intact(CHUNK);
+    advanceSeconds(600);
+    assertEquals(2, requests.size());
   }
 
   @Test
-  void damageThatIsMetAgainOutweighsThat() {
-    reports.damaged(CHUNK);
-    reports.intact(CHUNK);
-    reports.damaged(CHUNK);
-    pass(270);
-    assertEquals(5, asked.size());
+  void newDamageOverridesAnIntactVerification() {
+    reporter.damaged(CHUNK);
+    reporter.intact(CHUNK);
+    reporter.damaged(CHUNK);
+    advanceSeconds(270);
+    assertEquals(5, requests.size());
   }
 
   @Test
-  void howeverMuchDamageStaysMoreCanBeReported() {
+  void aLargeBacklogDoesNotBlockNewReports() {
     for (int i = 0; i < 20_000; i++) {
-      reports.damaged(new ChunkId(100 + i));
+      reporter.damaged(new ChunkId(100 + i));
     }
-    pass(30);
-    assertEquals(10_000, asked.size());
-    pass(120);
-    reports.damaged(CHUNK);
-    pass(1);
-    assertTrue(asked.contains(new ReportDamage(CHUNK, STORE)));
+    advanceSeconds(30);
+    assertEquals(10_000, requests.size());
+    advanceSeconds(120);
+    reporter.damaged(CHUNK);
+    advanceSeconds(1);
+    assertTrue(requests.contains(new ReportDamage(CHUNK, STORE)));
   }
 }

@@ -30,12 +30,12 @@ import org.junit.jupiter.api.Test;
 
 class LeaderClientTest {
   private static final MasterRequest ANY = new MasterRequest.ConfirmLeader(new ChunkId(1));
-  private static final NotLeader KNOWS_NONE = new NotLeader(null);
+  private static final NotLeader NO_KNOWN_LEADER = new NotLeader(null);
 
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
   private final Queue<Call> calls = new ArrayDeque<>();
-  private final List<MasterReply> heard = new ArrayList<>();
+  private final List<MasterReply> replies = new ArrayList<>();
   private final LeaderClient leader =
       new LeaderClient(
           host.newLoop("control"),
@@ -43,15 +43,15 @@ class LeaderClientTest {
               calls.add(new Call(master, request, listener)),
           List.of("first", "second", "third"));
 
-  /** Waits at a master for the test to answer it. */
+  /** A call to a master that waits for the test to answer it. */
   private record Call(String master, MasterRequest request, CallListener<MasterReply> listener) {}
 
   private void ask(MasterRequest request) {
-    leader.ask(request, heard::add);
-    settle();
+    leader.ask(request, replies::add);
+    runUntilIdle();
   }
 
-  private void settle() {
+  private void runUntilIdle() {
     while (scheduler.step()) {}
   }
 
@@ -60,90 +60,92 @@ class LeaderClientTest {
     Call call = calls.remove();
     assertEquals(master, call.master());
     call.listener().onReply(reply);
-    settle();
+    runUntilIdle();
   }
 
-  private void lose(String master, CallFailure failure) {
+  private void failCall(String master, CallFailure failure) {
     Call call = calls.remove();
     assertEquals(master, call.master());
     call.listener().onFailure(failure, "");
-    settle();
+    runUntilIdle();
   }
 
   @Test
-  void whoKnowsTheLeaderIsBelievedByAllThatIsAskedFromThenOn() {
+  void remembersALeaderHint() {
     ask(ANY);
     answer("first", new NotLeader("third"));
     answer("third", new Noted());
     ask(ANY);
     answer("third", new Noted());
-    assertEquals(List.of(new Noted(), new Noted()), heard);
+    assertEquals(List.of(new Noted(), new Noted()), replies);
   }
 
   @Test
-  void whereNoLeaderIsKnownTheNextMasterIsAsked() {
+  void triesTheNextMasterWithoutALeaderHint() {
     ask(ANY);
-    answer("first", KNOWS_NONE);
+    answer("first", NO_KNOWN_LEADER);
     answer("second", new NotLeader("second"));
-    answer("third", KNOWS_NONE);
+    answer("third", NO_KNOWN_LEADER);
     answer("first", new Noted());
-    assertEquals(List.of(new Noted()), heard);
+    assertEquals(List.of(new Noted()), replies);
   }
 
   @Test
-  void aLeaderThatDoesNotAnswerIsNotWaitedFor() {
+  void triesTheNextMasterAfterAFailedCall() {
     ask(ANY);
-    lose("first", CallFailure.UNREACHABLE);
-    lose("second", CallFailure.TIMEOUT);
+    failCall("first", CallFailure.UNREACHABLE);
+    failCall("second", CallFailure.TIMEOUT);
     answer("third", new Noted());
-    assertEquals(List.of(new Noted()), heard);
+    assertEquals(List.of(new Noted()), replies);
   }
 
   @Test
-  void manyThatLoseTheLeaderTogetherDoNotPassOverTheNextOne() {
+  void concurrentFailuresDoNotSkipAMaster() {
     ask(ANY);
     ask(ANY);
-    lose("first", CallFailure.BROKEN);
-    lose("first", CallFailure.BROKEN);
+    failCall("first", CallFailure.BROKEN);
+    failCall("first", CallFailure.BROKEN);
     answer("second", new Noted());
     answer("second", new Noted());
   }
 
   @Test
-  void whatMayHaveHappenedIsAskedAgainUnderTheSameRequestId() {
+  void retriesAnUnknownOutcomeWithTheSameRequestId() {
     MasterRequest touch = new Touch(new RequestId(new Id128(1, 2), 3), "/a");
     ask(touch);
     answer("first", new Failed(Failed.Code.OUTCOME_UNKNOWN, ""));
     assertEquals(touch, calls.element().request());
     answer("first", new Failed(Failed.Code.UNAVAILABLE, ""));
     assertEquals(touch, calls.element().request());
-    assertEquals(List.of(), heard);
+    assertEquals(List.of(), replies);
   }
 
   @Test
-  void whatWouldNotChangeIsTheAnswer() {
-    Failed gone = new Failed(Failed.Code.NOT_FOUND, "");
+  void doesNotRetryAPermanentFailure() {
+    Failed notFound = new Failed(Failed.Code.NOT_FOUND, "");
     ask(ANY);
-    answer("first", gone);
-    assertEquals(List.of(gone), heard);
+    answer("first", notFound);
+    assertEquals(List.of(notFound), replies);
     assertTrue(calls.isEmpty());
   }
 
   @Test
-  void anElectionIsWaitedForInPeaceAndItsEndIsSeenSoon() {
+  void backsOffDuringAnElectionButRetriesSoonAfterIt() {
     long electedNanos = TimeUnit.SECONDS.toNanos(3);
-    int asked = 0;
+    int attempts = 0;
     ask(ANY);
     while (scheduler.nowNanos() < electedNanos) {
-      answer(calls.element().master(), KNOWS_NONE);
-      asked++;
+      answer(calls.element().master(), NO_KNOWN_LEADER);
+      attempts++;
     }
-    assertTrue(asked < 30, "asked " + asked + " times");
+    assertTrue(attempts < 30, "asked " + attempts + " times");
     long lateMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nowNanos() - electedNanos);
     assertTrue(lateMillis <= 150, lateMillis + " ms late");
   }
 
-  /** A server that many chunks ask for at once would be taken for dead. */
+  /**
+   * Otherwise a server with many simultaneous requests would miss heartbeats and be declared dead.
+   */
   @Test
   void thereIsAlwaysRoomForAHeartbeat() {
     int many = 2 * Limits.MASTER_CALLS_MAX;
@@ -152,22 +154,22 @@ class LeaderClientTest {
       assertTrue(calls.size() <= Limits.MASTER_CALLS_MAX / 2);
       answer("first", new Noted());
     }
-    assertEquals(many, heard.size());
+    assertEquals(many, replies.size());
   }
 
   @Test
-  void afterARestartEightAreAskedAtOnceAndTheOthersInTheirOrder() {
+  void sendsRestartSealsInOrderEightAtATime() {
     LongStream.rangeClosed(1, 20).forEach(chunk -> ask(seal(chunk, SealReason.PRIMARY_RESTARTED)));
     for (int chunk = 1; chunk <= 20; chunk++) {
       assertEquals(Math.min(8, 21 - chunk), calls.size());
       assertEquals(seal(chunk, SealReason.PRIMARY_RESTARTED), calls.element().request());
       answer("first", new Noted());
     }
-    assertEquals(20, heard.size());
+    assertEquals(20, replies.size());
   }
 
   @Test
-  void whatAppendersWaitForDoesNotWaitBehindARestart() {
+  void anUrgentSealOvertakesRestartSeals() {
     LongStream.rangeClosed(1, 20).forEach(chunk -> ask(seal(chunk, SealReason.PRIMARY_RESTARTED)));
     MasterRequest urgent = seal(21, SealReason.REPLICA_BROKEN);
     ask(urgent);

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.core.CoreFixture;
-import io.oncefs.chunk.engine.DeafOutside;
 import io.oncefs.chunk.engine.DiskCommitter;
 import io.oncefs.chunk.engine.Engine;
 import io.oncefs.chunk.engine.EngineMeter;
 import io.oncefs.chunk.engine.EngineSettings;
+import io.oncefs.chunk.engine.NoOpEffectSink;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
@@ -57,17 +57,20 @@ class ReplicaCommandExecutorTest {
           store,
           shard -> new DiskCommitter(host.newLoop("disk-" + shard), store),
           new CoreFixture.MutableContext(),
-          new DeafOutside(),
+          new NoOpEffectSink(),
           EngineMeter.NONE,
           EngineSettings.DEFAULT);
   private final ReplicaCopier copier =
       new ReplicaCopier(loop, host, null, store, engine, CopySettings.DEFAULT);
 
-  /** What the master has noted. */
+  /** The results that were reported to the master. */
   private final List<SettledOrder> settled = new ArrayList<>();
 
-  /** Asks a master that has these orders from a chunk on. */
-  private ReplicaCommandExecutor desk(
+  /**
+   * Returns an executor whose master answers with the page of orders that starts at the requested
+   * chunk.
+   */
+  private ReplicaCommandExecutor executor(
       Function<ChunkId, Orders> orders, ReplicaCommandExecutor.Dropper dropping) {
     LeaderClient leader =
         new LeaderClient(
@@ -84,66 +87,71 @@ class ReplicaCommandExecutorTest {
     return new ReplicaCommandExecutor(loop, leader, store, dropping, copier, () -> {});
   }
 
-  private void settle() {
+  private void runUntilIdle() {
     while (scheduler.step()) {}
   }
 
-  /** A unit of the disk with a thousand of them would keep appends waiting for seconds. */
+  /** A write unit with a thousand drops would delay appends for seconds. */
   @Test
-  void onlySomeAreDroppedAtOnce() {
+  void limitsConcurrentDrops() {
     List<DropOrder> orders =
         LongStream.rangeClosed(1, 1_000).mapToObj(i -> new DropOrder(i, new ChunkId(i))).toList();
     Queue<Consumer<ChunkReply>> dropping = new ArrayDeque<>();
-    ReplicaCommandExecutor desk =
-        desk(from -> new Orders(orders, List.of(), null), (chunk, answer) -> dropping.add(answer));
-    loop.execute(desk::startRound);
+    ReplicaCommandExecutor executor =
+        executor(
+            from -> new Orders(orders, List.of(), null), (chunk, answer) -> dropping.add(answer));
+    loop.execute(executor::startRound);
     for (int i = 0; i < orders.size(); i++) {
-      settle();
+      runUntilIdle();
       assertTrue(dropping.size() <= 16, () -> dropping.size() + " at once");
       dropping.remove().accept(new ChunkReply.Done());
     }
-    settle();
+    runUntilIdle();
     assertEquals(orders.size(), settled.size());
   }
 
-  /** It is here already, and only has to be read: so one that is begun twice is told twice. */
+  /**
+   * The replica is already here and is only verified, so a copy that started twice would be
+   * reported twice.
+   */
   @Test
-  void aCopyThatIsDoneIsNotBegunAgainWhileTheMasterHasYetToHearOfIt() throws StoreException {
+  void doesNotRestartAFinishedCopyBeforeItIsReported() throws StoreException {
     ChunkScript script = new ChunkScript(3);
     store.commit(
         new WriteUnit().add(script.create()).add(script.append(1_000)).add(script.sealAt(2)));
     ChunkInfo chunk = new ChunkInfo(script.state().description(), script.position());
     List<CopyOrder> orders = List.of(new CopyOrder(1, chunk));
-    ReplicaCommandExecutor desk =
-        desk(
+    ReplicaCommandExecutor executor =
+        executor(
             from -> new Orders(List.of(), settled.isEmpty() ? orders : List.of(), null),
             (id, answer) -> {});
-    loop.execute(desk::startRound);
-    settle();
+    loop.execute(executor::startRound);
+    runUntilIdle();
     assertEquals(
         List.of(new SettledOrder(1, script.chunk(), Kind.COPIED, script.position())), settled);
   }
 
   @Test
-  void pagesWithoutOrdersAreTurnedToTheEndAndNoFurther() {
-    List<ChunkId> asked = new ArrayList<>();
-    ReplicaCommandExecutor desk =
-        desk(
+  void fetchesEachEmptyPageOncePerRound() {
+    List<ChunkId> fetched = new ArrayList<>();
+    ReplicaCommandExecutor executor =
+        executor(
             from -> {
-              asked.add(from);
-              return new Orders(List.of(), List.of(), after(from));
+              fetched.add(from);
+              return new Orders(List.of(), List.of(), nextPage(from));
             },
             (chunk, answer) -> {});
-    loop.execute(desk::startRound);
-    settle();
-    assertEquals(List.of(FIRST, SECOND_PAGE, THIRD_PAGE), asked);
-    asked.clear();
-    loop.execute(desk::startRound);
-    settle();
-    assertEquals(List.of(FIRST, SECOND_PAGE, THIRD_PAGE), asked, "from the first again");
+    loop.execute(executor::startRound);
+    runUntilIdle();
+    assertEquals(List.of(FIRST, SECOND_PAGE, THIRD_PAGE), fetched);
+    fetched.clear();
+    loop.execute(executor::startRound);
+    runUntilIdle();
+    assertEquals(
+        List.of(FIRST, SECOND_PAGE, THIRD_PAGE), fetched, "a new round starts at the first page");
   }
 
-  private static ChunkId after(ChunkId from) {
+  private static ChunkId nextPage(ChunkId from) {
     return from.equals(FIRST) ? SECOND_PAGE : from.equals(SECOND_PAGE) ? THIRD_PAGE : null;
   }
 }

@@ -12,7 +12,7 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.ReadFailed;
 import io.oncefs.chunk.store.StoreDamaged;
-import io.oncefs.chunk.store.Trouble;
+import io.oncefs.chunk.store.StoreInterceptor;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ChunkId;
@@ -50,9 +50,9 @@ class ScrubberTest {
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
 
-  /** The bytes that are read take time, not the replicas: there may be a million of them. */
+  /** The scrub is throttled by bytes and not by replicas, of which there may be a million. */
   @Test
-  void smallReplicasAreNotPaidForAsLargeOnes() throws Exception {
+  void throttlesByBytesRead() throws Exception {
     ChunkStore store = disk.open();
     for (int i = 1; i <= CHUNKS; i++) {
       store.commit(sealed(new ChunkId(i)));
@@ -62,32 +62,34 @@ class ScrubberTest {
     ScrubSettings slow = new ScrubSettings(1 << 20, TimeUnit.SECONDS.toNanos(1));
     new Scrubber(host, store, slow, damaged::add).start(0);
     while (damaged.isEmpty()) {
-      assertTrue(scheduler.step(), "it ended without having seen it");
+      assertTrue(scheduler.step(), "the scrub ended without finding the damage");
     }
     assertEquals(List.of(new ChunkId(CHUNKS)), damaged);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(scheduler.nowNanos());
     assertTrue(seconds < CHUNKS / 10, "it took " + seconds + " s");
   }
 
-  /** The last chunk of a file, to which nobody may ever append again. */
+  /** A file's last chunk may stay open without ever receiving another append. */
   @Test
-  void damageOfAnOpenReplicaIsFoundInWhatWasAppendedLast() throws Exception {
+  void findsDamageInTheLastAppendOfAnOpenReplica() throws Exception {
     ChunkStore store = disk.open();
     ChunkScript script = new ChunkScript(1);
     store.commit(new WriteUnit().add(script.create()).add(script.append(100)));
     disk.damage(script.chunk(), 99);
     List<ChunkId> damaged = new ArrayList<>();
-    Scrubber scrub = new Scrubber(host, store, ScrubSettings.DEFAULT, damaged::add);
-    scrub.start(0);
+    Scrubber scrubber = new Scrubber(host, store, ScrubSettings.DEFAULT, damaged::add);
+    scrubber.start(0);
     while (damaged.isEmpty()) {
-      assertTrue(scheduler.step() && scheduler.nowNanos() < TimeUnit.DAYS.toNanos(1), "not seen");
+      assertTrue(
+          scheduler.step() && scheduler.nowNanos() < TimeUnit.DAYS.toNanos(1),
+          "the damage was not found");
     }
     assertEquals(List.of(script.chunk()), damaged);
   }
 
-  /** A round over many replicas takes days. */
+  /** A round over many replicas takes days, so it may never finish between restarts. */
   @Test
-  void onAServerThatRestartsOftenTheLastReplicaHasItsTurn() throws Exception {
+  void reachesTheLastReplicaDespiteFrequentRestarts() throws Exception {
     ChunkStore store = disk.open();
     for (int i = 1; i <= CHUNKS; i++) {
       store.commit(sealed(new ChunkId(i)));
@@ -96,21 +98,21 @@ class ScrubberTest {
     List<ChunkId> damaged = new ArrayList<>();
     ScrubSettings slow = new ScrubSettings(1 << 20, TimeUnit.HOURS.toNanos(1));
     for (int starts = 0; damaged.isEmpty(); starts++) {
-      assertTrue(starts < 20 * CHUNKS, "it never came so far");
-      Scrubber scrub = new Scrubber(host, store, slow, damaged::add);
-      scrub.start(CHUNKS);
-      while (scrub.checked() == 0) {
-        assertTrue(scheduler.step(), "it ended without having seen any");
+      assertTrue(starts < 20 * CHUNKS, "the scrub never reached the last replica");
+      Scrubber scrubber = new Scrubber(host, store, slow, damaged::add);
+      scrubber.start(CHUNKS);
+      while (scrubber.checked() == 0) {
+        assertTrue(scheduler.step(), "the scrub ended without checking a replica");
       }
-      scrub.close(() -> {});
+      scrubber.close(() -> {});
       while (scheduler.step()) {}
     }
     assertEquals(List.of(new ChunkId(CHUNKS)), damaged);
   }
 
-  /** The block that has them does not say whose states it had. */
+  /** A damaged block does not reveal which replicas' states it held. */
   @Test
-  void replicasThatCannotEvenBeNamedAreToldOneByOne() throws Exception {
+  void reportsEachReplicaThatCannotBeListed() throws Exception {
     ChunkStore store = disk.open();
     for (int i = 1; i <= 5; i++) {
       store.commit(sealed(new ChunkId(i)));
@@ -118,22 +120,27 @@ class ScrubberTest {
     disk.damage(new ChunkId(5), 0);
     List<ChunkId> damaged = new ArrayList<>();
     List<ChunkId> hidden = List.of(new ChunkId(2), new ChunkId(3), new ChunkId(4));
-    Trouble badBlock =
-        (call, about) -> {
-          if (call.equals("replicas") && hidden.contains(about)) {
+    StoreInterceptor badBlock =
+        (call, argument) -> {
+          if (call.equals("replicas") && hidden.contains(argument)) {
             throw new StoreDamaged("the states of replicas cannot be read", null);
           }
         };
-    new Scrubber(host, Trouble.in(store, badBlock), ScrubSettings.DEFAULT, damaged::add).start(0);
+    new Scrubber(
+            host,
+            StoreInterceptor.beforeCalls(store, badBlock),
+            ScrubSettings.DEFAULT,
+            damaged::add)
+        .start(0);
     while (!damaged.contains(new ChunkId(5))) {
-      assertTrue(scheduler.step(), "it ended without having seen the last one");
+      assertTrue(scheduler.step(), "the scrub ended before the last replica");
     }
     assertEquals(List.of(new ChunkId(2), new ChunkId(3), new ChunkId(4), new ChunkId(5)), damaged);
   }
 
-  /** Too many files may be open, for a while. */
+  /** For example, the process may temporarily run out of file descriptors. */
   @Test
-  void whatCannotBeReadNowIsNotDamagedAndIsReadLater() throws Exception {
+  void retriesATransientReadFailureWithoutReportingDamage() throws Exception {
     ChunkStore store = disk.open();
     for (int i = 1; i <= 3; i++) {
       store.commit(sealed(new ChunkId(i)));
@@ -142,75 +149,88 @@ class ScrubberTest {
     disk.damage(chunk, 0);
     AtomicInteger failures = new AtomicInteger();
     List<ChunkId> damaged = new ArrayList<>();
-    Trouble fiveTimes =
-        (call, about) -> {
-          if (call.equals("read") && chunk.equals(about) && failures.get() < 5) {
+    StoreInterceptor failFiveTimes =
+        (call, argument) -> {
+          if (call.equals("read") && chunk.equals(argument) && failures.get() < 5) {
             failures.incrementAndGet();
             throw new ReadFailed("too many open files", null);
           }
         };
-    new Scrubber(host, Trouble.in(store, fiveTimes), ScrubSettings.DEFAULT, damaged::add).start(0);
+    new Scrubber(
+            host,
+            StoreInterceptor.beforeCalls(store, failFiveTimes),
+            ScrubSettings.DEFAULT,
+            damaged::add)
+        .start(0);
     while (failures.get() < 5) {
-      assertTrue(scheduler.step(), "it ended without having tried again");
+      assertTrue(scheduler.step(), "the scrub ended without retrying");
       assertEquals(List.of(), damaged);
     }
     while (damaged.isEmpty()) {
-      assertTrue(scheduler.step(), "it ended without having seen it");
+      assertTrue(scheduler.step(), "the scrub ended without finding the damage");
     }
     assertEquals(List.of(chunk), damaged);
     assertTrue(scheduler.nowNanos() < ScrubSettings.DEFAULT.gapNanos(), "in the same round");
   }
 
   @Test
-  void oneThatCannotBeReadAtAllKeepsNoOtherFromItsTurn() throws Exception {
+  void anUnreadableReplicaDoesNotBlockOthers() throws Exception {
     ChunkStore store = disk.open();
     store.commit(sealed(new ChunkId(1)));
     store.commit(sealed(new ChunkId(2)));
     disk.damage(new ChunkId(2), 0);
     List<ChunkId> damaged = new ArrayList<>();
-    Trouble always =
-        (call, about) -> {
-          if (call.equals("read") && about.equals(new ChunkId(1))) {
+    StoreInterceptor failAlways =
+        (call, argument) -> {
+          if (call.equals("read") && argument.equals(new ChunkId(1))) {
             throw new ReadFailed("permission denied", null);
           }
         };
-    new Scrubber(host, Trouble.in(store, always), ScrubSettings.DEFAULT, damaged::add).start(0);
+    new Scrubber(
+            host,
+            StoreInterceptor.beforeCalls(store, failAlways),
+            ScrubSettings.DEFAULT,
+            damaged::add)
+        .start(0);
     while (damaged.isEmpty()) {
-      assertTrue(scheduler.step() && scheduler.nowNanos() < TimeUnit.DAYS.toNanos(1), "not seen");
+      assertTrue(
+          scheduler.step() && scheduler.nowNanos() < TimeUnit.DAYS.toNanos(1),
+          "the damage was not found");
     }
     assertEquals(List.of(new ChunkId(2)), damaged);
   }
 
-  /** Real loops interrupt what runs when they are closed. */
+  /** A real event loop interrupts its running task when it is closed. */
   @Test
-  void closingLetsAReadComeToItsEnd() {
+  void closeWaitsForARunningRead() {
     ManualLoop loop = new ManualLoop();
     AtomicInteger closed = new AtomicInteger();
-    Scrubber[] scrub = new Scrubber[1];
+    Scrubber[] scrubber = new Scrubber[1];
     ChunkStore store =
         (ChunkStore)
             Proxy.newProxyInstance(
                 ScrubberTest.class.getClassLoader(),
                 new Class<?>[] {ChunkStore.class},
                 (self, method, arguments) -> {
-                  scrub[0].close(closed::incrementAndGet);
-                  assertFalse(loop.isClosed(), "a read is under way");
-                  assertEquals(0, closed.get(), "a read is under way");
+                  scrubber[0].close(closed::incrementAndGet);
+                  assertFalse(loop.isClosed(), "a read is still running");
+                  assertEquals(0, closed.get(), "a read is still running");
                   return List.of();
                 });
     ScrubSettings slow = new ScrubSettings(1 << 20, TimeUnit.SECONDS.toNanos(1));
-    scrub[0] = new Scrubber(new OneLoopHost(loop), store, slow, chunk -> fail("no damage"));
-    scrub[0].start(0);
+    scrubber[0] = new Scrubber(new OneLoopHost(loop), store, slow, chunk -> fail("no damage"));
+    scrubber[0].start(0);
     loop.runAll();
     assertTrue(loop.isClosed());
     assertEquals(1, closed.get());
   }
 
   private static WriteUnit sealed(ChunkId chunk) {
-    ReplicaLocation here = new ReplicaLocation(STORE, new Generation(1), "here:1");
+    ReplicaLocation location = new ReplicaLocation(STORE, new Generation(1), "here:1");
     FirstBatch first =
         new FirstBatch(
-            new ChunkDescription(chunk, new FileId(chunk.value()), 0, 1 << 20, List.of(here), null),
+            new ChunkDescription(
+                chunk, new FileId(chunk.value()), 0, 1 << 20, List.of(location), null),
             WriterTable.EMPTY);
     Slice bytes = Slice.of(new byte[100]);
     Batch batch =

@@ -13,34 +13,34 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class SpaceReclaimerTest {
-  /** Real loops interrupt what runs when they are closed. */
+  /** A real event loop interrupts its running task when it is closed. */
   @Test
-  void closingLetsARunComeToItsEnd() {
+  void closeWaitsForARunningReclaim() {
     ManualLoop loop = new ManualLoop();
     AtomicInteger runs = new AtomicInteger();
-    SpaceReclaimer[] reclaiming = new SpaceReclaimer[1];
+    SpaceReclaimer[] reclaimer = new SpaceReclaimer[1];
     BooleanSupplier run =
         () -> {
           runs.incrementAndGet();
-          reclaiming[0].close();
-          assertFalse(loop.isClosed(), "a run is under way");
+          reclaimer[0].close();
+          assertFalse(loop.isClosed(), "a reclaim is still running");
           return false;
         };
-    reclaiming[0] = new SpaceReclaimer(new OneLoopHost(loop), storeThatReclaims(run));
-    reclaiming[0].schedule();
+    reclaimer[0] = new SpaceReclaimer(new OneLoopHost(loop), storeThatReclaims(run));
+    reclaimer[0].schedule();
     loop.runAll();
     assertEquals(1, runs.get());
     assertTrue(loop.isClosed());
   }
 
   @Test
-  void whatIsLeftIsTriedAgain() {
+  void retriesWhileSpaceRemainsToReclaim() {
     ManualLoop loop = new ManualLoop();
     AtomicInteger runs = new AtomicInteger();
-    SpaceReclaimer reclaiming =
+    SpaceReclaimer reclaimer =
         new SpaceReclaimer(
             new OneLoopHost(loop), storeThatReclaims(() -> runs.incrementAndGet() < 3));
-    reclaiming.schedule();
+    reclaimer.schedule();
     loop.runAll();
     assertEquals(3, runs.get());
   }

@@ -32,11 +32,14 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The life of one chunk as a test writes it: hands out changes that follow each other and knows
- * what must be there after them.
+ * Generates consecutive changes to one chunk, and tracks the state that a store must hold after
+ * them.
  */
 public final class ChunkScript {
-  /** Where the chunk begins in its file; not 0, so that a mix-up of the two offsets shows. */
+  /**
+   * The chunk's offset in its file. It is not 0, so that tests detect confused file and chunk
+   * offsets.
+   */
   private static final long START = 1_000_000;
 
   private static final Position DECISION =
@@ -52,7 +55,7 @@ public final class ChunkScript {
   private long committed;
   private long sequence;
 
-  /** A chunk that differs from every other. */
+  /** Creates a script whose contents are derived from the chunk id. */
   public ChunkScript(long chunk) {
     this.chunk = new ChunkId(chunk);
     this.random = new Random(chunk);
@@ -110,7 +113,7 @@ public final class ChunkScript {
     return chunk;
   }
 
-  /** Where it stands. */
+  /** Returns the position after the last batch. */
   public Position position() {
     return positions.get(positions.size() - 1);
   }
@@ -130,7 +133,7 @@ public final class ChunkScript {
     return new Change.BeginCopy(first, position());
   }
 
-  /** One batch with a record of each of these sizes; 0 stands for a record without bytes. */
+  /** Appends one batch with a record of each size. A size of 0 gives a record without payload. */
   public Change.Append append(int... sizes) {
     ByteArrayOutputStream payload = new ByteArrayOutputStream();
     List<IdempotencyRecord> records = new ArrayList<>();
@@ -140,7 +143,7 @@ public final class ChunkScript {
       records.add(record(each, position().length() + payload.size()));
       payload.writeBytes(each);
     }
-    // The payload is a window of a larger array, as it is when it comes off the wire.
+    // The payload is a slice of a larger array, as it is when it comes from the network.
     byte[] wire = new byte[payload.size() + 7];
     System.arraycopy(payload.toByteArray(), 0, wire, 3, payload.size());
     return append(new Batch(records, Slice.of(wire, 3, payload.size())));
@@ -182,14 +185,14 @@ public final class ChunkScript {
     return new Change.Fence(chunk, committed);
   }
 
-  /** Cuts this script, too. */
+  /** Returns a seal at this LSN, and truncates the expected state to match. */
   public Change.Seal sealAt(int lsn) {
     Position at = positions.get(lsn);
     positions.subList(lsn + 1, positions.size()).clear();
     batches.subList(Math.max(0, lsn - 1), batches.size()).clear();
-    byte[] kept = Arrays.copyOf(bytes.toByteArray(), (int) at.length());
+    byte[] remaining = Arrays.copyOf(bytes.toByteArray(), (int) at.length());
     bytes.reset();
-    bytes.writeBytes(kept);
+    bytes.writeBytes(remaining);
     phase = Phase.SEALED;
     committed = lsn;
     return new Change.Seal(chunk, at);
@@ -199,12 +202,12 @@ public final class ChunkScript {
     return bytes.toByteArray();
   }
 
-  /** The state that the store must show. */
+  /** Returns the state that the store must report. */
   public StoredReplica state() {
     return new StoredReplica(chunk, phase, first.chunk(), position(), committed);
   }
 
-  /** Asserts that the store holds this chunk, whole and nothing more. */
+  /** Asserts that the store holds exactly the expected state, records and bytes of this chunk. */
   public void assertHeldBy(ChunkStore store) throws StoreException {
     assertEquals(state(), store.replica(chunk));
     assertEquals(position().lsn() == 0 ? null : first, store.firstBatch(chunk));
@@ -226,7 +229,7 @@ public final class ChunkScript {
     assertArrayEquals(bytes(), readAll(store, chunk, position().length()));
   }
 
-  /** Asserts that the store never heard of this chunk. */
+  /** Asserts that the store holds nothing of this chunk. */
   public void assertAbsentFrom(ChunkStore store) throws StoreException {
     assertNull(store.replica(chunk));
     assertNull(store.firstBatch(chunk));
@@ -241,7 +244,7 @@ public final class ChunkScript {
         });
   }
 
-  /** All bytes below a limit, however many reads it takes. */
+  /** Reads all bytes below the limit, in as many reads as necessary. */
   public static byte[] readAll(ChunkStore store, ChunkId chunk, long limit) throws StoreException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     while (all.size() < limit) {

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every store must hold to; a store's tests extend this. The parts it is made of say which
- * promise of {@link ChunkStore} each test is about.
+ * The contract suite that every chunk store must pass. A store's test class extends it. Each
+ * implemented interface tests one group of the guarantees of {@link ChunkStore}.
  */
 public abstract class ChunkStoreContract
     implements UnitContract,
@@ -26,19 +26,19 @@ public abstract class ChunkStoreContract
   private @Nullable Path directory;
   private @Nullable ChunkStore store;
 
-  /** The kind of store under examination. */
+  /** Returns the provider of the store under test. */
   protected abstract ChunkStoreProvider provider();
 
   /**
-   * Ends the process that has {@code directory} open, as a crash would.
+   * Simulates a crash of the process that has {@code directory} open.
    *
-   * @return where what it left behind is to be opened, maybe the same directory
+   * @return the directory that holds the state after the crash, which may be the same one
    */
   protected abstract Path crashed(ChunkStore running, Path directory) throws Exception;
 
   /**
-   * Tears off the end of what was written last, for stores that could lose it: a write that was
-   * under way, or a disk that forgets. Does nothing unless overridden.
+   * Discards the end of the latest writes, as an interrupted write or a faulty disk would. Does
+   * nothing unless overridden.
    */
   protected void tear(Path crashed, Random random) throws Exception {}
 
@@ -58,7 +58,7 @@ public abstract class ChunkStoreContract
     return Objects.requireNonNull(temporary);
   }
 
-  /** Of the store as it is open now. */
+  /** Returns the directory of the currently open store. */
   protected final Path directory() {
     return Objects.requireNonNull(directory);
   }

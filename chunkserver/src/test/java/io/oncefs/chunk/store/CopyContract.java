@@ -9,8 +9,8 @@ import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Position;
 import org.junit.jupiter.api.Test;
 
-/** Copies of sealed chunks come in batches; dropped chunks leave a fence where one is wanted. */
-interface CopyContract extends StoreRig {
+/** Tests copying sealed chunks in batches, and replacing a dropped replica with a fence. */
+interface CopyContract extends StoreFixture {
   @Test
   default void aCopyGrowsAcrossRestartsAndIsSealedWhereItEnds() throws Exception {
     ChunkScript script = new ChunkScript(1);
@@ -26,7 +26,7 @@ interface CopyContract extends StoreRig {
   }
 
   @Test
-  default void aCopyTakesThePlaceOfAFenceOfTheUnknownAndIsNotForgottenWithIt() throws Exception {
+  default void aCopyReplacesAFenceOfAnUnknownChunkAndSurvivesAHigherFloor() throws Exception {
     ChunkScript script = new ChunkScript(5);
     commit(new Change.Fence(script.chunk(), 0));
     commit(script.beginCopy(), script.append(100));
@@ -38,7 +38,7 @@ interface CopyContract extends StoreRig {
   }
 
   @Test
-  default void nothingElseIsCopiedOver() throws Exception {
+  default void aCopyCannotReplaceAnExistingReplica() throws Exception {
     ChunkScript script = stored(1, 100);
     Change.BeginCopy copy = new ChunkScript(1).beginCopy();
     assertThrows(InvariantBroken.class, () -> commit(copy));
@@ -68,10 +68,10 @@ interface CopyContract extends StoreRig {
   }
 
   @Test
-  default void aCopyMayComeWhereAnotherReplicaWasDropped() throws Exception {
+  default void aCopyMayReplaceADroppedReplica() throws Exception {
     commit(new Change.Drop(stored(1, 5_000, 3 << 20, 10).chunk()));
-    ChunkScript again = new ChunkScript(1);
-    commit(again.beginCopy(), again.append(7));
-    nowAndAfterRestarts(again::assertHeldBy);
+    ChunkScript copied = new ChunkScript(1);
+    commit(copied.beginCopy(), copied.append(7));
+    nowAndAfterRestarts(copied::assertHeldBy);
   }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What an opening means. */
-interface OpeningContract extends StoreRig {
+/** Tests opening, listing, retiring and closing a store. */
+interface OpeningContract extends StoreFixture {
   @Test
   default void replicasAreListedInPages() throws Exception {
     for (long chunk : new long[] {7, 2, 300, 9}) {
@@ -36,7 +36,7 @@ interface OpeningContract extends StoreRig {
   }
 
   @Test
-  default void aNewStoreIsEmptyAndKnowsWhoItIs() throws Exception {
+  default void aNewStoreIsEmptyAndHasItsIds() throws Exception {
     assertEquals(STORE, store().store());
     assertEquals(CLUSTER, store().cluster());
     assertEquals(0, store().floor());
@@ -69,25 +69,25 @@ interface OpeningContract extends StoreRig {
   }
 
   @Test
-  default void anOpenReplicaIsFoundWhereItStood() throws Exception {
-    ChunkScript bare = stored(1);
+  default void anOpenReplicaKeepsItsPositionAfterACrash() throws Exception {
+    ChunkScript empty = stored(1);
     ChunkScript written = stored(2, 10, 0, 70_000);
     crash();
-    bare.assertHeldBy(store());
+    empty.assertHeldBy(store());
     written.assertHeldBy(store());
-    commit(bare.fence(), written.append(5), written.fence());
-    bare.assertHeldBy(store());
+    commit(empty.fence(), written.append(5), written.fence());
+    empty.assertHeldBy(store());
     written.assertHeldBy(reopen());
   }
 
   @Test
-  default void anOpeningSaysWhatItFound() throws Exception {
+  default void openingReportsTheChunkIdRangeAndUnsealedChunks() throws Exception {
     assertEquals(new ChunkStore.Opening(0, 0, List.of()), reopen().opening());
     ChunkScript open = stored(3, 10);
     ChunkScript sealed = stored(4, 10);
     ChunkScript fenced = stored(6, 10);
-    ChunkScript gone = stored(300, 10);
-    commit(sealed.sealAt(2), fenced.fence(), new Change.Drop(gone.chunk()));
+    ChunkScript dropped = stored(300, 10);
+    commit(sealed.sealAt(2), fenced.fence(), new Change.Drop(dropped.chunk()));
     commit(new Change.Fence(new ChunkId(8), 0));
     assertEquals(new ChunkStore.Opening(0, 0, List.of()), store().opening());
     ChunkStore.Opening found =
@@ -106,7 +106,8 @@ interface OpeningContract extends StoreRig {
     reopen();
     assertThrows(IllegalStateException.class, () -> closed.replica(chunk));
     assertThrows(IllegalStateException.class, () -> closed.read(chunk, 0, 1, 1));
-    assertThrows(IllegalStateException.class, () -> closed.commit(StoreRig.unit(script.fence())));
+    assertThrows(
+        IllegalStateException.class, () -> closed.commit(StoreFixture.unit(script.fence())));
     closed.close();
   }
 }

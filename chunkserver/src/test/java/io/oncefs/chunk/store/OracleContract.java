@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** After any history a store shows what the memory store shows. */
-interface OracleContract extends StoreRig {
+/** Tests that a store agrees with the in-memory store after random histories. */
+interface OracleContract extends StoreFixture {
   int STEPS = 120;
 
   @ParameterizedTest

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 
-/** Valid units from a seed: each follows from where an oracle stands after the ones before. */
+/** Generates valid write units from a seed. Each unit follows from the oracle's current state. */
 final class RandomHistory {
   private static final int CHUNKS = 6;
 
@@ -21,7 +21,7 @@ final class RandomHistory {
     this.oracle = oracle;
   }
 
-  /** A unit of one to three chunks, each with a few changes. */
+  /** Returns a unit with a few changes to each of one to three chunks. */
   WriteUnit next() throws StoreException {
     WriteUnit unit = new WriteUnit();
     int first = random.nextInt(CHUNKS);
@@ -38,39 +38,39 @@ final class RandomHistory {
 
   private void add(WriteUnit unit, ChunkId chunk) throws StoreException {
     StoredReplica replica = oracle.replica(chunk);
-    int dice = random.nextInt(100);
+    int roll = random.nextInt(100);
     if (replica == null) {
-      absent(unit, chunk, dice);
-    } else if (dice < 5) {
+      changeAbsent(unit, chunk, roll);
+    } else if (roll < 5) {
       unit.add(new Change.Drop(chunk));
       scripts.remove(chunk);
       if (random.nextBoolean()) {
         unit.add(new Change.Fence(chunk, 0));
       }
     } else if (replica.phase() == Phase.COPYING) {
-      copying(unit, scripts.get(chunk), dice);
-    } else if (replica.phase() == Phase.FENCED && replica.description() == null && dice < 20) {
-      copy(unit, chunk);
+      continueCopy(unit, scripts.get(chunk), roll);
+    } else if (replica.phase() == Phase.FENCED && replica.description() == null && roll < 20) {
+      beginCopy(unit, chunk);
     } else if (replica.phase() == Phase.OPEN) {
-      open(unit, scripts.get(chunk), dice);
-    } else if (replica.phase() == Phase.FENCED && dice < 40) {
+      changeOpen(unit, scripts.get(chunk), roll);
+    } else if (replica.phase() == Phase.FENCED && roll < 40) {
       long committed = replica.committed();
       committed += random.nextInt((int) (replica.prepared().lsn() - committed) + 1);
       unit.add(new Change.Fence(chunk, committed));
-    } else if (replica.phase() == Phase.FENCED && dice < 60) {
+    } else if (replica.phase() == Phase.FENCED && roll < 60) {
       unit.add(new Change.Seal(chunk, anyPosition(replica)));
-    } else if (replica.phase() == Phase.SEALED && dice < 10) {
+    } else if (replica.phase() == Phase.SEALED && roll < 10) {
       unit.add(new Change.Seal(chunk, replica.prepared()));
     }
   }
 
-  private void absent(WriteUnit unit, ChunkId chunk, int dice) {
-    if (dice < 8) {
+  private void changeAbsent(WriteUnit unit, ChunkId chunk, int roll) {
+    if (roll < 8) {
       unit.add(new Change.Fence(chunk, 0));
-    } else if (dice < 10) {
+    } else if (roll < 10) {
       unit.add(new Change.Seal(chunk, Position.ZERO));
-    } else if (dice < 30) {
-      copy(unit, chunk);
+    } else if (roll < 30) {
+      beginCopy(unit, chunk);
     } else {
       ChunkScript script = new ChunkScript(chunk.value());
       scripts.put(chunk, script);
@@ -79,25 +79,25 @@ final class RandomHistory {
     }
   }
 
-  private void copy(WriteUnit unit, ChunkId chunk) {
+  private void beginCopy(WriteUnit unit, ChunkId chunk) {
     ChunkScript script = new ChunkScript(chunk.value());
     scripts.put(chunk, script);
     unit.add(script.beginCopy());
     append(unit, script, random.nextInt(3));
   }
 
-  private void copying(WriteUnit unit, ChunkScript script, int dice) {
+  private void continueCopy(WriteUnit unit, ChunkScript script, int roll) {
     append(unit, script, random.nextInt(4));
-    if (dice < 20) {
+    if (roll < 20) {
       unit.add(new Change.Seal(script.chunk(), script.position()));
     }
   }
 
-  private void open(WriteUnit unit, ChunkScript script, int dice) {
+  private void changeOpen(WriteUnit unit, ChunkScript script, int roll) {
     append(unit, script, 1 + random.nextInt(4));
-    if (dice < 9) {
+    if (roll < 9) {
       unit.add(script.fence());
-    } else if (dice < 13) {
+    } else if (roll < 13) {
       unit.add(new Change.Seal(script.chunk(), script.positionAt(anyLsn(script))));
     }
   }

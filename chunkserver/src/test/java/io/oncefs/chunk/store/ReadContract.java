@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Bytes and records come back as they went in. */
-interface ReadContract extends StoreRig {
+/** Tests that bytes and records are read back as they were written. */
+interface ReadContract extends StoreFixture {
   @Test
   default void readsBeginAndEndAtEveryBoundary() throws Exception {
     ChunkScript script = stored(1, 5, 0, 65_536, 1, 65_535, 200_000, 0, 4_096);
@@ -33,12 +33,12 @@ interface ReadContract extends StoreRig {
         assertRead(store(), script.chunk(), all, from, to, Limits.READ_BYTES_MAX);
       }
     }
-    ChunkStore again = reopen();
+    ChunkStore reopened = reopen();
     Random random = new Random(1);
     for (int i = 0; i < 300; i++) {
       int from = random.nextInt(all.length);
       int limit = from + 1 + random.nextInt(all.length - from);
-      assertRead(again, script.chunk(), all, from, limit, 1 + random.nextInt(100_000));
+      assertRead(reopened, script.chunk(), all, from, limit, 1 + random.nextInt(100_000));
     }
   }
 
@@ -59,7 +59,7 @@ interface ReadContract extends StoreRig {
   }
 
   @Test
-  default void aReadBeyondWhatIsLeftIsEmpty() throws Exception {
+  default void aReadOfTruncatedOrDroppedBytesIsEmpty() throws Exception {
     ChunkScript script = stored(1, 100, 100, 100);
     commit(script.sealAt(2));
     assertEquals(0, store().read(script.chunk(), 150, 300, 10).length());
@@ -82,7 +82,7 @@ interface ReadContract extends StoreRig {
   }
 
   @Test
-  default void recordsAreVisitedInAnyRangeUntilToldToStop() throws Exception {
+  default void visitsRecordsInAnyRangeUntilTheVisitorStops() throws Exception {
     ChunkScript script = stored(1);
     for (int i = 0; i < 20; i++) {
       commit(script.append(i, 0, 2 * i));
@@ -107,7 +107,7 @@ interface ReadContract extends StoreRig {
   }
 
   @Test
-  default void theLargestBatchIsTakenAndALargerOneRefused() throws Exception {
+  default void acceptsTheLargestBatchAndRefusesALargerOne() throws Exception {
     ChunkScript script = stored(1);
     int[] sizes = new int[Limits.BATCH_RECORDS_MAX];
     Arrays.fill(sizes, 100);

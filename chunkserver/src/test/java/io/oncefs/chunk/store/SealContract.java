@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Fences, seals and cuts, drops, the floor. */
-interface SealContract extends StoreRig {
+/** Tests fences, seals, truncation, drops and the floor. */
+interface SealContract extends StoreFixture {
   @Test
-  default void aReplicaIsCutAtEveryLsn() throws Exception {
+  default void aSealTruncatesAtAnyLsn() throws Exception {
     int[] sizes = {7, 0, 70_000, 0, 0, 131_072, 9};
     for (int lsn = 0; lsn <= sizes.length + 1; lsn++) {
       ChunkScript neighbour = stored(1_000 + 3 * lsn, 50);
@@ -32,7 +32,7 @@ interface SealContract extends StoreRig {
   }
 
   @Test
-  default void aUnitMayAppendAndCutWhatItAppended() throws Exception {
+  default void aUnitMayTruncateItsOwnAppends() throws Exception {
     ChunkScript script = stored(1, 10);
     commit(script.append(11), script.append(70_000), script.append(13), script.sealAt(3));
     script.assertHeldBy(store());
@@ -54,7 +54,7 @@ interface SealContract extends StoreRig {
   }
 
   @Test
-  default void aFenceKeepsThePositionAndRaisesWhatIsCommitted() throws Exception {
+  default void aFenceKeepsThePositionAndRaisesTheCommittedLsn() throws Exception {
     ChunkScript script = stored(1, 10, 20);
     commit(script.fence());
     script.assertHeldBy(store());
@@ -82,7 +82,7 @@ interface SealContract extends StoreRig {
   }
 
   @Test
-  default void theFloorIsKeptAndForgetsOnlyWhatNeverArrived() throws Exception {
+  default void theFloorIsDurableAndRemovesOnlyFencesOfUnknownChunks() throws Exception {
     ChunkScript real = stored(5, 10);
     commit(real.fence());
     commit(new Change.Fence(new ChunkId(4), 0), new Change.Fence(new ChunkId(60), 0));
@@ -104,9 +104,9 @@ interface SealContract extends StoreRig {
     assertEquals(Phase.FENCED, store().replica(new ChunkId(61)).phase());
   }
 
-  /** Commits behind it wait, and all of it is in memory at once. */
+  /** The step is bounded because it blocks later commits and is held in memory as a whole. */
   @Test
-  default void aFloorIsRaisedPastSomeThousandFencesAtOnce() throws Exception {
+  default void theFloorRisesPastManyFencesInBoundedSteps() throws Exception {
     int fences = 20_000;
     Change[] unit = new Change[fences];
     for (int i = 0; i < fences; i++) {
@@ -125,30 +125,30 @@ interface SealContract extends StoreRig {
   }
 
   @Test
-  default void aDroppedReplicaLeavesNoTraceAndMayComeBack() throws Exception {
+  default void aDroppedReplicaLeavesNoTraceAndMayBeRecreated() throws Exception {
     ChunkScript left = stored(1, 10, 70_000);
     ChunkScript dropped = stored(2, 10, 70_000);
     ChunkScript right = stored(3, 10, 70_000);
     commit(new Change.Drop(dropped.chunk()), new Change.Drop(new ChunkId(99)));
     dropped.assertAbsentFrom(store());
     dropped.assertAbsentFrom(crash());
-    ChunkScript again = new ChunkScript(2);
-    commit(again.create(), again.append(4));
-    again.assertHeldBy(store());
-    ChunkScript thrice = new ChunkScript(2);
-    commit(new Change.Drop(again.chunk()), thrice.create(), thrice.append(3, 0), thrice.append(1));
-    thrice.assertHeldBy(store());
-    commit(thrice.sealAt(2));
-    thrice.assertHeldBy(reopen());
+    ChunkScript second = new ChunkScript(2);
+    commit(second.create(), second.append(4));
+    second.assertHeldBy(store());
+    ChunkScript third = new ChunkScript(2);
+    commit(new Change.Drop(second.chunk()), third.create(), third.append(3, 0), third.append(1));
+    third.assertHeldBy(store());
+    commit(third.sealAt(2));
+    third.assertHeldBy(reopen());
     left.assertHeldBy(store());
     right.assertHeldBy(store());
   }
 
   @Test
-  default void aDropOfWhatIsNotThereTakesNothingThatComesBehindIt() throws Exception {
-    ChunkScript made = new ChunkScript(1);
-    commit(new Change.Drop(made.chunk()), made.create(), made.append(4));
-    nowAndAfterRestarts(made::assertHeldBy);
+  default void droppingAnAbsentChunkDoesNotAffectLaterChangesInTheUnit() throws Exception {
+    ChunkScript created = new ChunkScript(1);
+    commit(new Change.Drop(created.chunk()), created.create(), created.append(4));
+    nowAndAfterRestarts(created::assertHeldBy);
   }
 
   @Test

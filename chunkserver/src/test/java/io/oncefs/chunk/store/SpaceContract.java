@@ -8,8 +8,8 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import org.junit.jupiter.api.Test;
 
-/** A full store refuses, and goes on. */
-interface SpaceContract extends StoreRig {
+/** Tests space accounting, and that a full store refuses appends but keeps working. */
+interface SpaceContract extends StoreFixture {
   StoreSettings SMALL = new StoreSettings(16 << 20, 4 << 20, 24 << 20);
   int MIB = 1 << 20;
 
@@ -51,7 +51,7 @@ interface SpaceContract extends StoreRig {
   }
 
   @Test
-  default void aCutTailGivesItsSpaceBack() throws Exception {
+  default void truncationFreesSpace() throws Exception {
     ChunkScript script = stored(1, 1_000, 4 * MIB, 4 * MIB, 4 * MIB);
     long full = usage().usedBytes();
     commit(new Change.Seal(script.chunk(), script.positionAt(2)));
@@ -90,13 +90,13 @@ interface SpaceContract extends StoreRig {
   /** Appends until the store is full; returns the unit that did not fit. */
   private WriteUnit fill(ChunkScript script) throws StoreException {
     for (int i = 0; i < 100; i++) {
-      WriteUnit unit = StoreRig.unit(script.append(MIB));
+      WriteUnit unit = StoreFixture.unit(script.append(MIB));
       try {
         store().commit(unit);
       } catch (StoreFull full) {
         return unit;
       }
     }
-    throw new AssertionError("the store takes more than its capacity");
+    throw new AssertionError("the store accepted more than its capacity");
   }
 }

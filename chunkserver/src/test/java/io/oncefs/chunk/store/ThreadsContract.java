@@ -14,13 +14,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Units of different chunks come from several threads, reads from any. */
-interface ThreadsContract extends StoreRig {
+/** Tests concurrent commits to different chunks, with concurrent reads. */
+interface ThreadsContract extends StoreFixture {
   int WRITERS = 4;
   int UNITS = 40;
 
   @Test
-  default void threadsCommitAndReadSideBySide() throws Exception {
+  default void threadsCommitAndReadConcurrently() throws Exception {
     List<ChunkScript> scripts = new ArrayList<>();
     for (int i = 0; i < 2 * WRITERS; i++) {
       scripts.add(stored(10 + i));
@@ -66,7 +66,7 @@ interface ThreadsContract extends StoreRig {
     return null;
   }
 
-  /** Every read must agree with every earlier one: what is committed never changes. */
+  /** Checks that every read agrees with the earlier ones, because committed bytes never change. */
   private int readUntil(AtomicBoolean done, ChunkId chunk) throws StoreException {
     byte[] before = {};
     int reads = 0;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Units are whole or not there. */
-interface UnitContract extends StoreRig {
+/** Tests that write units are atomic and durable. */
+interface UnitContract extends StoreFixture {
   @Test
   default void anEmptyUnitChangesNothing() throws Exception {
     commit();
@@ -20,7 +20,7 @@ interface UnitContract extends StoreRig {
   }
 
   @Test
-  default void aUnitOfManyChunksIsSeenAndKeptWhole() throws Exception {
+  default void aUnitOfManyChunksIsVisibleAndDurable() throws Exception {
     ChunkScript a = new ChunkScript(1);
     ChunkScript b = new ChunkScript(1L << 40);
     ChunkScript c = new ChunkScript(3);
@@ -36,21 +36,22 @@ interface UnitContract extends StoreRig {
 
   @Test
   default void aUnitThatBreaksARuleAtItsEndLeavesNoTrace() throws Exception {
-    ChunkScript kept = stored(1, 10);
-    StoredReplica before = kept.state();
+    ChunkScript existing = stored(1, 10);
+    StoredReplica before = existing.state();
     ChunkScript refused = new ChunkScript(2);
     Change.Fence ofSealed = new Change.Fence(new ChunkId(3), 0);
     commit(new Change.Seal(new ChunkId(3), Position.ZERO));
-    WriteUnit unit = StoreRig.unit(kept.append(20), refused.create(), refused.append(30), ofSealed);
+    WriteUnit unit =
+        StoreFixture.unit(existing.append(20), refused.create(), refused.append(30), ofSealed);
     assertThrows(InvariantBroken.class, () -> store().commit(unit));
-    assertEquals(before, store().replica(kept.chunk()));
+    assertEquals(before, store().replica(existing.chunk()));
     refused.assertAbsentFrom(store());
-    assertEquals(before, crash().replica(kept.chunk()));
+    assertEquals(before, crash().replica(existing.chunk()));
     refused.assertAbsentFrom(store());
   }
 
   @Test
-  default void everyCommittedUnitSurvivesACrashAtOnce() throws Exception {
+  default void everyCommittedUnitSurvivesAnImmediateCrash() throws Exception {
     ChunkScript script = stored(5);
     for (int size : new int[] {1, 0, 1_000, 65_536, 65_537, 300_000, 0, 2}) {
       commit(script.append(size, size / 2));
@@ -60,7 +61,7 @@ interface UnitContract extends StoreRig {
   }
 
   @Test
-  default void whatIsLeftAfterATornEndAreWholeUnits() throws Exception {
+  default void aTornWriteLeavesOnlyWholeUnits() throws Exception {
     Random random = new Random(7);
     for (long chunk = 1; chunk < 60; chunk += 2) {
       ChunkScript a = new ChunkScript(chunk);
@@ -70,21 +71,21 @@ interface UnitContract extends StoreRig {
         commit(a.append(i * 100), b.append(i * 2_000, 5));
       }
       crashTorn(random);
-      StoredReplica left = store().replica(a.chunk());
-      ChunkScript againA = new ChunkScript(chunk);
-      ChunkScript againB = new ChunkScript(chunk + 1);
-      if (left == null) {
-        againA.assertAbsentFrom(store());
-        againB.assertAbsentFrom(store());
+      StoredReplica recovered = store().replica(a.chunk());
+      ChunkScript expectedA = new ChunkScript(chunk);
+      ChunkScript expectedB = new ChunkScript(chunk + 1);
+      if (recovered == null) {
+        expectedA.assertAbsentFrom(store());
+        expectedB.assertAbsentFrom(store());
       } else {
-        againA.create();
-        againB.create();
-        for (int i = 1; i < left.prepared().lsn(); i++) {
-          againA.append(i * 100);
-          againB.append(i * 2_000, 5);
+        expectedA.create();
+        expectedB.create();
+        for (int i = 1; i < recovered.prepared().lsn(); i++) {
+          expectedA.append(i * 100);
+          expectedB.append(i * 2_000, 5);
         }
-        againA.assertHeldBy(store());
-        againB.assertHeldBy(store());
+        expectedA.assertHeldBy(store());
+        expectedB.assertHeldBy(store());
       }
     }
   }

@@ -11,11 +11,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A directory as a killed process would leave it: copied while the store has it open. */
+/**
+ * Copies the directory of an open store, which gives the state that a killed process would leave.
+ */
 public final class DirectoryImage {
   private DirectoryImage() {}
 
-  /** Copies between two commits; again, if RocksDB's own work changed files meanwhile. */
+  /**
+   * Copies the directory, and retries if RocksDB changed files meanwhile. Call it between commits.
+   */
   public static Path take(Path directory, Path image) throws IOException {
     Map<Path, Long> before;
     Map<Path, Long> after;
@@ -34,18 +38,20 @@ public final class DirectoryImage {
     Files.createDirectories(to.getParent());
     try {
       Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-    } catch (NoSuchFileException goneMeanwhile) {
+    } catch (NoSuchFileException deleted) {
       Files.createFile(to);
     }
   }
 
-  /** All files below a directory and their sizes, at a moment when none went. */
+  /**
+   * Returns the size of each file below a directory. Retries if a file is deleted during the scan.
+   */
   public static Map<Path, Long> sizes(Path directory) throws IOException {
     while (true) {
       try {
         return sizesOnce(directory);
-      } catch (NoSuchFileException | UncheckedIOException wentMeanwhile) {
-        // RocksDB removes files in the background: look again.
+      } catch (NoSuchFileException | UncheckedIOException deleted) {
+        // RocksDB deletes files in the background, so retry.
       }
     }
   }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.WriteUnit;
 import java.io.BufferedReader;
@@ -22,22 +22,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real process, really killed while it commits. */
+/** Kills a real process while it commits, and checks the store that it leaves. */
 class KilledProcessTest {
   private static final int CHUNKS = 4;
 
   @TempDir Path temporary;
 
   @Test
-  void everyAcknowledgedUnitIsThereAndNoUnitByHalf() throws Exception {
+  void acknowledgedUnitsSurviveAndNoUnitIsPartial() throws Exception {
     RocksStoreProvider provider = new RocksStoreProvider();
     Path directory = temporary.resolve("store");
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
     Path unpacked = Files.createDirectory(temporary.resolve("unpacked"));
     for (int kill = 0; kill < 4; kill++) {
       long firstChunk = 1 + 100L * kill;
       long acknowledged = runAndKill(directory, unpacked, firstChunk, 25 + 20 * kill);
-      try (ChunkStore store = provider.open(directory, StoreRig.SETTINGS)) {
+      try (ChunkStore store = provider.open(directory, StoreFixture.SETTINGS)) {
         List<ChunkScript> scripts = scripts(firstChunk);
         StoredReplica found = Objects.requireNonNull(store.replica(scripts.get(0).chunk()));
         long units = found.prepared().lsn();
@@ -60,7 +60,7 @@ class KilledProcessTest {
     }
   }
 
-  /** Returns how many units the child said are committed when it was killed. */
+  /** Kills a child after some commits, and returns how many units it had acknowledged. */
   private static long runAndKill(Path directory, Path unpacked, long firstChunk, int after)
       throws Exception {
     Process child =
@@ -76,15 +76,15 @@ class KilledProcessTest {
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     long acknowledged = 0;
-    try (BufferedReader said =
+    try (BufferedReader output =
         new BufferedReader(new InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8))) {
-      String line = said.readLine();
+      String line = output.readLine();
       while (line != null && acknowledged < after) {
         acknowledged = Long.parseLong(line);
-        line = said.readLine();
+        line = output.readLine();
       }
       child.toHandle().destroyForcibly();
-      for (; line != null; line = said.readLine()) {
+      for (; line != null; line = output.readLine()) {
         acknowledged = Math.max(acknowledged, Long.parseLong(line));
       }
     }
@@ -92,9 +92,9 @@ class KilledProcessTest {
     return acknowledged;
   }
 
-  /** The process that is killed: commits for ever and says so after each unit. */
+  /** Runs the child process, which commits units and prints the count after each one. */
   public static void main(String[] arguments) throws Exception {
-    ChunkStore store = new RocksStoreProvider().open(Path.of(arguments[0]), StoreRig.SETTINGS);
+    ChunkStore store = new RocksStoreProvider().open(Path.of(arguments[0]), StoreFixture.SETTINGS);
     List<ChunkScript> scripts = scripts(Long.parseLong(arguments[1]));
     for (int i = 0; i < 10_000; i++) {
       store.commit(unit(scripts, i));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreUnusable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,23 +18,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Without the look before opening, the first test never ends, and the second one opens. */
+/**
+ * Tests the check of RocksDB's log headers before a store opens. Without it, RocksDB hangs on the
+ * damaged manifest and accepts the damaged log.
+ */
 class LogHeadersTest {
   private static final int HEADER_BYTES = 7;
-  private static final int TO_A_REUSED_FILE = 4;
+  private static final int RECYCLED_TYPE_BIT = 4;
 
   @TempDir Path temporary;
   private final RocksStoreProvider provider = new RocksStoreProvider();
   private Path directory = Path.of("");
 
   @BeforeEach
-  void makeAStore() throws Exception {
+  void format() throws Exception {
     directory = temporary.resolve("store");
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
   }
 
   @Test
-  void theLastRecordOfTheManifestClaimsToBeOfAReusedFile() throws Exception {
+  void refusesAManifestWhoseLastRecordHasARecycledType() throws Exception {
     Path manifest = file("MANIFEST-");
     List<Integer> records = records(manifest);
     flip(manifest, records.get(records.size() - 1));
@@ -42,21 +45,21 @@ class LogHeadersTest {
   }
 
   @Test
-  void theFirstRecordOfTheLogClaimsToBeOfAReusedFile() throws Exception {
+  void refusesALogWhoseFirstRecordHasARecycledType() throws Exception {
     Path log = file(".log");
     flip(log, records(log).get(0));
     assertRefused(log);
   }
 
   @Test
-  void anHonestStoreOpens() throws Exception {
-    provider.open(directory, StoreRig.SETTINGS).close();
+  void anIntactStoreOpens() throws Exception {
+    provider.open(directory, StoreFixture.SETTINGS).close();
   }
 
   private void assertRefused(Path file) {
     StoreUnusable refused =
         assertThrows(
-            StoreUnusable.class, () -> provider.open(directory, StoreRig.SETTINGS).close());
+            StoreUnusable.class, () -> provider.open(directory, StoreFixture.SETTINGS).close());
     assertTrue(refused.getMessage().contains(file + " is damaged"), refused.getMessage());
     assertTrue(refused.getMessage().contains("oncefs format chunkserver"), refused.getMessage());
   }
@@ -83,7 +86,7 @@ class LogHeadersTest {
 
   private static void flip(Path file, int record) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
-    bytes[record + 6] ^= TO_A_REUSED_FILE;
+    bytes[record + 6] ^= RECYCLED_TYPE_BIT;
     Files.write(file, bytes);
   }
 }

@@ -8,13 +8,13 @@ import io.oncefs.chunk.engine.DigestVerifier.Outcome;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica is looked through for damage while it grows, and while it is cut. */
+/** Verifies a replica while another thread appends to it and truncates it. */
 class OpenReplicaTest {
   private static final int CHUNKS = 20;
   private static final int BATCHES = 40;
@@ -22,45 +22,45 @@ class OpenReplicaTest {
   @TempDir Path temporary;
 
   @Test
-  void noAppendAndNoCutIsTakenForDamage() throws Exception {
+  void concurrentAppendsAndTruncationAreNotReportedAsDamage() throws Exception {
     RocksStoreProvider provider = new RocksStoreProvider();
     Path directory = temporary.resolve("store");
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
-    int whole = 0;
-    try (ChunkStore store = provider.open(directory, StoreRig.SETTINGS)) {
+    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    int intact = 0;
+    try (ChunkStore store = provider.open(directory, StoreFixture.SETTINGS)) {
       for (int i = 1; i <= CHUNKS; i++) {
         ChunkScript script = new ChunkScript(i);
-        store.commit(StoreRig.unit(script.create(), script.append(50_000)));
+        store.commit(StoreFixture.unit(script.create(), script.append(50_000)));
         CompletableFuture<Void> writer =
-            CompletableFuture.runAsync(() -> growAndCut(store, script));
+            CompletableFuture.runAsync(() -> appendAndTruncate(store, script));
         while (!writer.isDone()) {
-          Outcome outcome = verified(store, script);
+          Outcome outcome = verify(store, script);
           assertNotEquals(Outcome.DIFFERENT, outcome);
-          whole += outcome == Outcome.INTACT ? 1 : 0;
+          intact += outcome == Outcome.INTACT ? 1 : 0;
         }
         writer.join();
-        assertEquals(Outcome.INTACT, verified(store, script));
+        assertEquals(Outcome.INTACT, verify(store, script));
       }
     }
-    assertNotEquals(0, whole, "one was read to its end while it grew");
+    assertNotEquals(0, intact, "no verification finished during the appends");
   }
 
-  private static Outcome verified(ChunkStore store, ChunkScript script) throws StoreException {
-    DigestVerifier verification = new DigestVerifier(store, store.replica(script.chunk()));
+  private static Outcome verify(ChunkStore store, ChunkScript script) throws StoreException {
+    DigestVerifier verifier = new DigestVerifier(store, store.replica(script.chunk()));
     Outcome outcome = Outcome.IN_PROGRESS;
     while (outcome == Outcome.IN_PROGRESS) {
-      outcome = verification.step(100_000);
+      outcome = verifier.step(100_000);
     }
     return outcome;
   }
 
-  /** Some batches are large ones, which lie in a file of their own. */
-  private static void growAndCut(ChunkStore store, ChunkScript script) {
+  /** Appends batches, some large enough to go to the chunk file, and then seals halfway. */
+  private static void appendAndTruncate(ChunkStore store, ChunkScript script) {
     try {
       for (int i = 1; i < BATCHES; i++) {
-        store.commit(StoreRig.unit(script.append(i % 13 == 0 ? 2_200_000 : i * 997)));
+        store.commit(StoreFixture.unit(script.append(i % 13 == 0 ? 2_200_000 : i * 997)));
       }
-      store.commit(StoreRig.unit(script.sealAt(BATCHES / 2)));
+      store.commit(StoreFixture.unit(script.sealAt(BATCHES / 2)));
     } catch (StoreException failed) {
       throw new AssertionError(failed);
     }

@@ -10,14 +10,14 @@ import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreFull;
-import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileRun;
 import io.oncefs.storage.rocksdb.extent.BulkPayload;
-import io.oncefs.storage.rocksdb.extent.StoreToCrash;
+import io.oncefs.storage.rocksdb.extent.CrashableStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Small units to many chunks, whose payload moves to the chunks' files while others use it. */
+/** Tests flushing small appends to the chunk files during reads, writes and crashes. */
 @Tag("long")
 class PayloadFlusherTest {
   private static final int MIB = 1 << 20;
@@ -39,61 +39,61 @@ class PayloadFlusherTest {
   @TempDir Path temporary;
   private final List<ChunkScript> scripts = new ArrayList<>();
   private final Random random = new Random(11);
-  private StoreToCrash rig;
+  private CrashableStore fixture;
 
   @BeforeEach
   void open() throws Exception {
-    rig = new StoreToCrash(temporary);
+    fixture = new CrashableStore(temporary);
     for (int i = 1; i <= CHUNKS; i++) {
       scripts.add(new ChunkScript(i));
-      rig.commit(scripts.get(i - 1).create());
+      fixture.commit(scripts.get(i - 1).create());
     }
   }
 
   @AfterEach
   void close() {
-    rig.close();
+    fixture.close();
   }
 
-  /** One more batch for each chunk. */
+  /** Appends one batch to each chunk. */
   private void append(int bytesMax) throws StoreException {
     List<Change> changes = new ArrayList<>();
     for (ChunkScript each : scripts) {
       changes.add(each.append(random.nextInt(bytesMax), 1 + random.nextInt(bytesMax)));
     }
-    rig.commit(changes.toArray(Change[]::new));
+    fixture.commit(changes.toArray(Change[]::new));
   }
 
-  /** Until so much more lies in the chunks' files. */
-  private void appendUntilGathered(long bytes) throws Exception {
-    long wanted = rig.bulkBytes() + bytes;
-    for (int i = 0; rig.bulkBytes() < wanted; i++) {
-      assertTrue(i < 20_000, "nothing is gathered");
+  /** Appends until the chunk files have grown by this many bytes. */
+  private void appendUntilFlushed(long bytes) throws Exception {
+    long wanted = fixture.bulkBytes() + bytes;
+    for (int i = 0; fixture.bulkBytes() < wanted; i++) {
+      assertTrue(i < 20_000, "nothing was flushed");
       append(3_000);
     }
   }
 
-  private void assertReadAnywhere() throws StoreException {
+  private void assertAllReadable() throws StoreException {
     for (ChunkScript each : scripts) {
-      rig.assertReadsAnywhere(each);
+      fixture.assertReadsAnywhere(each);
     }
   }
 
   @Test
-  void manySmallUnitsLieInTheChunksFilesInTheEnd() throws Exception {
-    appendUntilGathered(6 * MIB);
-    assertReadAnywhere();
-    rig.crash();
-    assertReadAnywhere();
-    appendUntilGathered(MIB);
-    assertReadAnywhere();
+  void smallUnitsEventuallyReachTheChunkFiles() throws Exception {
+    appendUntilFlushed(6 * MIB);
+    assertAllReadable();
+    fixture.crash();
+    assertAllReadable();
+    appendUntilFlushed(MIB);
+    assertAllReadable();
   }
 
   @Test
-  void whatWasGatheredOneAfterTheOtherIsLentAsOne() throws Exception {
-    appendUntilGathered(8 * MIB);
+  void consecutiveFlushesAreLentAsOneRun() throws Exception {
+    appendUntilFlushed(8 * MIB);
     ChunkScript script = scripts.get(0);
-    ChunkStore store = rig.store();
+    ChunkStore store = fixture.store();
     store.read(script.chunk(), 0, MIB, MIB);
     FileRun run = store.lend(script.chunk(), 0, script.position().length(), MIB);
     assertNotNull(run);
@@ -102,139 +102,139 @@ class PayloadFlusherTest {
   }
 
   @Test
-  void largeUnitsCutsAndDropsInBetween() throws Exception {
+  void flushesInterleaveWithLargeUnitsTruncationsAndDrops() throws Exception {
     for (int i = 0; i < 12; i++) {
-      appendUntilGathered(MIB / 2);
-      int which = random.nextInt(CHUNKS);
-      ChunkScript script = scripts.get(which);
+      appendUntilFlushed(MIB / 2);
+      int index = random.nextInt(CHUNKS);
+      ChunkScript script = scripts.get(index);
       switch (i % 4) {
-        case 0 -> rig.commit(script.append(MIB, 7));
+        case 0 -> fixture.commit(script.append(MIB, 7));
         case 1 -> {
-          cut(script);
-          replace(which, script);
+          truncate(script);
+          replace(index, script);
         }
-        case 2 -> replace(which, script);
-        default -> rig.crash();
+        case 2 -> replace(index, script);
+        default -> fixture.crash();
       }
-      assertReadAnywhere();
-    }
-  }
-
-  /** What is not committed goes, also for who knew of it. */
-  private void cut(ChunkScript script) throws StoreException {
-    long before = script.position().length();
-    rig.commit(script.sealAt((int) script.position().lsn() - 1));
-    rig.assertReadsAnywhere(script);
-    long after = script.position().length();
-    assertEquals(0, rig.store().read(script.chunk(), after, before, MIB).length());
-  }
-
-  private void replace(int which, ChunkScript old) throws StoreException {
-    ChunkScript next = new ChunkScript(old.chunk().value());
-    scripts.set(which, next);
-    rig.commit(new Change.Drop(old.chunk()));
-    rig.commit(next.create(), next.append(20_000));
-  }
-
-  /** As soon as files grow: often before anything names what is new in them. */
-  @Test
-  void theProcessEndsWhileItGathers() throws Exception {
-    for (int i = 0; i < 6; i++) {
-      appendUntilGathered(1);
-      rig.crash();
-      assertReadAnywhere();
+      assertAllReadable();
     }
   }
 
   /**
-   * At any time: what only the journal has is found there, and what it has no more is elsewhere.
+   * Truncates the uncommitted batch, and checks that a reader with the old length cannot read it.
    */
+  private void truncate(ChunkScript script) throws StoreException {
+    long before = script.position().length();
+    fixture.commit(script.sealAt((int) script.position().lsn() - 1));
+    fixture.assertReadsAnywhere(script);
+    long after = script.position().length();
+    assertEquals(0, fixture.store().read(script.chunk(), after, before, MIB).length());
+  }
+
+  private void replace(int index, ChunkScript old) throws StoreException {
+    ChunkScript next = new ChunkScript(old.chunk().value());
+    scripts.set(index, next);
+    fixture.commit(new Change.Drop(old.chunk()));
+    fixture.commit(next.create(), next.append(20_000));
+  }
+
+  /** Crashes as soon as the files grow, which is often before any row refers to the new bytes. */
   @Test
-  void theProcessEndsAgainAndAgain() throws Exception {
+  void survivesACrashDuringAFlush() throws Exception {
+    for (int i = 0; i < 6; i++) {
+      appendUntilFlushed(1);
+      fixture.crash();
+      assertAllReadable();
+    }
+  }
+
+  /** After a crash at any time, each byte must be in the journal or already flushed. */
+  @Test
+  void survivesRepeatedCrashes() throws Exception {
     for (int i = 0; i < 9; i++) {
-      // Fills segments of the journal while an older one is seen to, and lets go of that.
+      // Fills journal segments while an older one is flushed and released.
       for (int units = random.nextInt(50); units > 0; units--) {
         append(100_000);
       }
       for (int units = random.nextInt(500); units > 0; units--) {
         append(2_000);
       }
-      rig.crash();
+      fixture.crash();
       for (ChunkScript each : scripts) {
-        each.assertHeldBy(rig.store());
+        each.assertHeldBy(fixture.store());
       }
     }
   }
 
-  /** A full store refuses units, keeps all it took, and is not full of bytes that moved. */
+  /** Flushed bytes must not count twice toward the capacity. */
   @Test
-  void aStoreThatFillsUp() throws Exception {
-    rig.close();
+  void aFullStoreRefusesUnitsAndKeepsAcceptedOnes() throws Exception {
+    fixture.close();
     long capacity = 128 * MIB;
-    rig =
-        new StoreToCrash(
+    fixture =
+        new CrashableStore(
             temporary.resolve("small"),
-            new StoreSettings(StoreRig.SETTINGS.memoryBytes(), 4 * MIB, capacity));
+            new StoreSettings(StoreFixture.SETTINGS.memoryBytes(), 4 * MIB, capacity));
     scripts.replaceAll(old -> new ChunkScript(old.chunk().value()));
     for (ChunkScript each : scripts) {
-      rig.commit(each.create());
+      fixture.commit(each.create());
     }
-    assertThrows(StoreFull.class, () -> appendUntilGathered(capacity));
+    assertThrows(StoreFull.class, () -> appendUntilFlushed(capacity));
     for (ChunkScript each : scripts) {
-      // Without the refused batch.
-      rig.commit(each.sealAt((int) each.position().lsn() - 1));
+      // Seals before the refused batch.
+      fixture.commit(each.sealAt((int) each.position().lsn() - 1));
     }
-    long taken = scripts.stream().mapToLong(each -> each.position().length()).sum();
-    assertTrue(taken > capacity * 3 / 4, taken + " bytes fill " + capacity);
-    assertReadAnywhere();
-    rig.crash();
-    assertReadAnywhere();
+    long accepted = scripts.stream().mapToLong(each -> each.position().length()).sum();
+    assertTrue(accepted > capacity * 3 / 4, accepted + " bytes fill " + capacity);
+    assertAllReadable();
+    fixture.crash();
+    assertAllReadable();
   }
 
-  /** What a reader knows of a chunk. */
-  private record Seen(ChunkId chunk, Slice bytes) {}
+  /** The bytes that a reader expects in a chunk. */
+  private record Snapshot(ChunkId chunk, Slice bytes) {}
 
   @Test
-  void readersSeeAllBytesWhileTheyMove() throws Exception {
+  void readersSeeAllBytesDuringFlushes() throws Exception {
     append(3_000);
-    List<Seen> seen = new ArrayList<>(scripts.stream().map(this::look).toList());
+    List<Snapshot> snapshots = new ArrayList<>(scripts.stream().map(this::snapshot).toList());
     List<CompletableFuture<Long>> readers = new ArrayList<>();
     long[] end = {System.nanoTime() + 5_000_000_000L};
     for (int i = 0; i < 2; i++) {
       long seed = i;
-      readers.add(CompletableFuture.supplyAsync(() -> readUntil(end, seen, new Random(seed))));
+      readers.add(CompletableFuture.supplyAsync(() -> readUntil(end, snapshots, new Random(seed))));
     }
     while (System.nanoTime() < end[0]) {
       append(3_000);
-      int which = random.nextInt(CHUNKS);
+      int index = random.nextInt(CHUNKS);
       if (random.nextInt(100) == 0) {
-        // Goes to the file at once, with what was kept before it.
-        rig.commit(scripts.get(which).append((int) BulkPayload.BYTES_MIN));
+        // A large append goes straight to the file, together with the buffered bytes before it.
+        fixture.commit(scripts.get(index).append((int) BulkPayload.BYTES_MIN));
       }
-      synchronized (seen) {
-        seen.set(which, look(scripts.get(which)));
+      synchronized (snapshots) {
+        snapshots.set(index, snapshot(scripts.get(index)));
       }
     }
     for (CompletableFuture<Long> each : readers) {
       assertTrue(each.get() > 100);
     }
-    assertTrue(rig.bulkBytes() > MIB);
+    assertTrue(fixture.bulkBytes() > MIB);
   }
 
-  private Seen look(ChunkScript script) {
-    return new Seen(script.chunk(), Slice.of(script.bytes()));
+  private Snapshot snapshot(ChunkScript script) {
+    return new Snapshot(script.chunk(), Slice.of(script.bytes()));
   }
 
-  private long readUntil(long[] end, List<Seen> all, Random random) {
+  private long readUntil(long[] end, List<Snapshot> all, Random random) {
     long reads = 0;
     for (; System.nanoTime() < end[0]; reads++) {
-      Seen one;
+      Snapshot one;
       synchronized (all) {
         one = all.get(random.nextInt(CHUNKS));
       }
       int from = random.nextInt(one.bytes.length());
       try {
-        Slice read = rig.store().read(one.chunk, from, one.bytes.length(), 100_000);
+        Slice read = fixture.store().read(one.chunk, from, one.bytes.length(), 100_000);
         assertTrue(read.length() > 0);
         assertArrayEquals(
             Arrays.copyOfRange(one.bytes.array(), from, from + read.length()), read.toBytes());

@@ -66,12 +66,12 @@ class RocksChunkStoreTest extends ChunkStoreContract {
     assertTrue(left < full / 3, () -> left + " of " + full + " bytes are still on disk");
   }
 
-  /** A merge is broken off, and the next start goes on with it. */
+  /** Closing aborts the compaction, and the next start resumes it. */
   @Test
   void aStoreMayBeClosedWhileItReclaims() throws Exception {
-    ChunkScript kept = stored(1);
+    ChunkScript survivor = stored(1);
     for (long chunk = 2; chunk <= 200; chunk++) {
-      kept = stored(chunk, 7_000, 7_000, 7_000);
+      survivor = stored(chunk, 7_000, 7_000, 7_000);
       commit(new Change.Drop(new ChunkId(chunk - 1)));
     }
     ChunkStore closing = store();
@@ -81,7 +81,7 @@ class RocksChunkStoreTest extends ChunkStoreContract {
     running.join();
     reopen();
     assertFalse(store().reclaim());
-    kept.assertHeldBy(store());
+    survivor.assertHeldBy(store());
   }
 
   private static void reclaimUnlessClosed(ChunkStore store) {

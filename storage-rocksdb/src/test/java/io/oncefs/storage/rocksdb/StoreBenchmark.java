@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.common.ChunkId;
@@ -35,16 +35,17 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /**
- * Measures a store on its own; not run by the tests.
+ * Benchmarks a store in isolation. The test suite does not run it.
  *
  * <pre>
  * StoreBenchmark DIR SECONDS (commit BYTES THREADS | together BYTES CHUNKS | read BYTES THREADS)...
  * </pre>
  *
- * A commit is of one batch for one chunk; {@code together}, of one for each of so many.
+ * With {@code commit}, a unit holds one batch for one chunk. With {@code together}, it holds one
+ * batch for each of CHUNKS chunks.
  *
- * <p>Each prints one line of JSON: units or reads a second, MB/s, percentiles in microseconds, CPU
- * seconds of the whole process for each GiB and microseconds for each operation.
+ * <p>Each workload prints one line of JSON: units or reads a second, MB/s, percentiles in
+ * microseconds, CPU seconds of the whole process for each GiB and microseconds for each operation.
  */
 public final class StoreBenchmark {
   private static final int CHUNK_BYTES = 64 << 20;
@@ -52,7 +53,7 @@ public final class StoreBenchmark {
 
   private final ChunkStore store;
   private final long durationNanos;
-  private final OperatingSystemMXBean machine =
+  private final OperatingSystemMXBean system =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
   private long nextChunk = 1;
 
@@ -61,12 +62,12 @@ public final class StoreBenchmark {
     this.durationNanos = seconds * 1_000_000_000L;
   }
 
-  /** See the class. */
+  /** Runs the workloads named in the arguments; see the class comment. */
   public static void main(String[] arguments) throws Exception {
     Path directory = Path.of(arguments[0]).resolve("store-benchmark");
     DirectoryImage.delete(directory);
     RocksStoreProvider provider = new RocksStoreProvider();
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
     try (ChunkStore store = provider.open(directory, new StoreSettings(256 << 20, 1 << 30, 0))) {
       StoreBenchmark benchmark = new StoreBenchmark(store, Long.parseLong(arguments[1]));
       for (int i = 2; i < arguments.length; i += 3) {
@@ -110,7 +111,7 @@ public final class StoreBenchmark {
       store.commit(unit);
       samples.add(System.nanoTime() - now);
     }
-    return samples.taken();
+    return samples.toArray();
   }
 
   private void reads(int bytes, int threads) throws Exception {
@@ -132,21 +133,21 @@ public final class StoreBenchmark {
     Random random = new Random(Thread.currentThread().getId());
     long end = System.nanoTime() + durationNanos;
     for (long now = System.nanoTime(); now < end; now = System.nanoTime()) {
-      int which = random.nextInt(chunks.size());
-      long limit = lengths.get(which);
+      int index = random.nextInt(chunks.size());
+      long limit = lengths.get(index);
       long offset = random.nextLong(limit - bytes + 1);
-      if (store.read(chunks.get(which), offset, limit, bytes).length() != bytes) {
+      if (store.read(chunks.get(index), offset, limit, bytes).length() != bytes) {
         throw new IllegalStateException("a short read");
       }
       samples.add(System.nanoTime() - now);
     }
-    return samples.taken();
+    return samples.toArray();
   }
 
-  private void measure(String what, int bytes, int threads, Callable<long[]> work)
+  private void measure(String workload, int bytes, int threads, Callable<long[]> work)
       throws Exception {
     ExecutorService pool = Executors.newFixedThreadPool(threads);
-    long cpu = machine.getProcessCpuTime();
+    long cpu = system.getProcessCpuTime();
     long start = System.nanoTime();
     List<Future<long[]>> running = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
@@ -158,14 +159,14 @@ public final class StoreBenchmark {
       parts.add(each.get());
     }
     double seconds = (System.nanoTime() - start) / 1e9;
-    double cpuSeconds = (machine.getProcessCpuTime() - cpu) / 1e9;
+    double cpuSeconds = (system.getProcessCpuTime() - cpu) / 1e9;
     long[] sorted = parts.stream().flatMapToLong(Arrays::stream).sorted().toArray();
     double gib = (double) sorted.length * bytes / (1 << 30);
     System.out.printf(
         Locale.ROOT,
         "{\"work\":\"%s\",\"bytes\":%d,\"threads\":%d,\"perSecond\":%.0f,\"mbPerSecond\":%.1f,"
             + "\"p50us\":%d,\"p99us\":%d,\"p999us\":%d,\"cpuUsPerOp\":%.1f,\"cpuSecondsPerGib\":%.2f}%n",
-        what,
+        workload,
         bytes,
         threads,
         sorted.length / seconds,
@@ -177,7 +178,7 @@ public final class StoreBenchmark {
         cpuSeconds / gib);
   }
 
-  /** Fills one chunk after the other with batches of records of at most 1 MiB. */
+  /** Fills one chunk after another with batches whose records have at most 1 MiB. */
   private final class Writer {
     private final byte[] payload;
     private final WriterId writer = WriterId.random(new Id128(1, 2));
@@ -232,7 +233,7 @@ public final class StoreBenchmark {
     }
   }
 
-  /** Durations, up to a bound. */
+  /** Collects a bounded number of latencies. */
   private static final class Samples {
     private long[] nanos = new long[1 << 10];
     private int count;
@@ -246,7 +247,7 @@ public final class StoreBenchmark {
       }
     }
 
-    long[] taken() {
+    long[] toArray() {
       return Arrays.copyOf(nanos, count);
     }
   }

@@ -45,16 +45,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Section 3 of the protocol: what a primary makes of writers' requests. */
+/** Tests how a primary admits, deduplicates and refuses writers' requests. */
 class AdmissionTest {
   private static final WriterId NAMED = WriterId.named("ingest-7");
 
-  private final CoreFixture bench = CoreFixture.leading();
+  private final CoreFixture fixture = CoreFixture.leading();
 
   private Appended committed(Append request) {
-    Call asking = bench.ask(request);
-    bench.commitAll();
-    return asking.answered(Appended.class);
+    Call call = fixture.ask(request);
+    fixture.commitAll();
+    return call.answered(Appended.class);
   }
 
   private static AppendOutcome outcome(Kind kind, long sequence, long offset, int length) {
@@ -62,13 +62,13 @@ class AdmissionTest {
   }
 
   private WriterOpened opened(long nonce, long ifEpoch) {
-    Call asking = bench.ask(new OpenWriter(CHUNK, NAMED, nonce, new WriterEpoch(ifEpoch)));
-    bench.commitAll();
-    return asking.answered(WriterOpened.class);
+    Call call = fixture.ask(new OpenWriter(CHUNK, NAMED, nonce, new WriterEpoch(ifEpoch)));
+    fixture.commitAll();
+    return call.answered(WriterOpened.class);
   }
 
   @Test
-  void anAppendIsToldItsFileOffset() {
+  void anAppendReturnsItsFileOffset() {
     Appended first = committed(append(random(1), 0, record(1, "abc"), record(2, "de")));
     assertNull(first.rejection());
     assertEquals(
@@ -79,46 +79,46 @@ class AdmissionTest {
   }
 
   @Test
-  void aDuplicateGetsTheOriginalPlaceAndNothingIsWritten() {
+  void aDuplicateReturnsTheOriginalOffsetAndWritesNothing() {
     committed(append(random(1), 0, record(1, "abc")));
     committed(append(random(1), 1, record(2, "de")));
-    long stored = bench.stored.size();
-    Call again = bench.ask(append(random(1), 0, record(1, "abc")));
+    long stored = fixture.stored.size();
+    Call retry = fixture.ask(append(random(1), 0, record(1, "abc")));
     assertEquals(
-        List.of(outcome(Kind.DUPLICATE, 1, 1_000, 3)), again.answered(Appended.class).outcomes());
-    bench.drain();
-    assertTrue(bench.unit().isEmpty());
-    assertEquals(stored, bench.stored.size());
+        List.of(outcome(Kind.DUPLICATE, 1, 1_000, 3)), retry.answered(Appended.class).outcomes());
+    fixture.drain();
+    assertTrue(fixture.unit().isEmpty());
+    assertEquals(stored, fixture.stored.size());
   }
 
   @Test
   void theDuplicateCheckComesBeforeTheSequenceCheck() {
     committed(append(random(1), 0, record(1, "abc")));
     committed(append(random(1), 1, record(2, "de")));
-    // It claims to follow 0, which is not the last one any more.
-    Call again = bench.ask(append(random(1), 0, record(1, "abc"), record(2, "de")));
+    // The retry names 0 as its previous sequence number, which is no longer the last one.
+    Call retry = fixture.ask(append(random(1), 0, record(1, "abc"), record(2, "de")));
     assertEquals(
         List.of(outcome(Kind.DUPLICATE, 1, 1_000, 3), outcome(Kind.DUPLICATE, 2, 1_003, 2)),
-        again.answered(Appended.class).outcomes());
+        retry.answered(Appended.class).outcomes());
   }
 
   @Test
-  void aDuplicateOfWhatIsInFlightWaitsForIt() {
-    Call first = bench.ask(append(random(1), 0, record(1, "abc")));
-    Call again = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable();
+  void aDuplicateOfAnInFlightAppendWaitsForItsCommit() {
+    Call first = fixture.ask(append(random(1), 0, record(1, "abc")));
+    Call retry = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable();
     first.unanswered();
-    again.unanswered();
-    bench.votes(SECOND);
-    again.unanswered();
-    bench.votes(THIRD);
+    retry.unanswered();
+    fixture.votes(SECOND);
+    retry.unanswered();
+    fixture.votes(THIRD);
     assertEquals(Kind.COMMITTED, first.answered(Appended.class).outcomes().get(0).kind());
     assertEquals(
-        List.of(outcome(Kind.DUPLICATE, 1, 1_000, 3)), again.answered(Appended.class).outcomes());
+        List.of(outcome(Kind.DUPLICATE, 1, 1_000, 3)), retry.answered(Appended.class).outcomes());
   }
 
   @Test
-  void aRequestMayRepeatWhatIsThereAndGoOn() {
+  void aRequestMayHoldDuplicatesFollowedByNewRecords() {
     committed(append(random(1), 0, record(1, "abc")));
     Appended more = committed(append(random(1), 0, record(1, "abc"), record(2, "de")));
     assertEquals(
@@ -127,85 +127,85 @@ class AdmissionTest {
   }
 
   @Test
-  void aGapInTheSequenceIsRefusedWithTheLastOne() {
+  void aMissingPredecessorIsRefusedWithTheLastSequenceNumber() {
     committed(append(random(1), 0, record(1, "abc")));
-    Refused refused = bench.ask(append(random(1), 2, record(3, "de"))).answered(Refused.class);
+    Refused refused = fixture.ask(append(random(1), 2, record(3, "de"))).answered(Refused.class);
     assertEquals(Code.OUT_OF_SEQUENCE, refused.code());
     assertEquals(1, refused.detail());
   }
 
   @Test
-  void gapsInTheNumbersAreAllowed() {
-    Appended kafka = committed(append(random(1), 0, record(10, "a"), record(17, "b")));
-    assertEquals(2, kafka.outcomes().size());
-    assertNull(kafka.rejection());
+  void sequenceNumbersMayHaveGaps() {
+    Appended appended = committed(append(random(1), 0, record(10, "a"), record(17, "b")));
+    assertEquals(2, appended.outcomes().size());
+    assertNull(appended.rejection());
   }
 
   @Test
-  void aNumberThatWasSkippedIsNoDuplicate() {
+  void aSkippedSequenceNumberIsNotADuplicate() {
     committed(append(random(1), 0, record(10, "a"), record(17, "b")));
-    Refused refused = bench.ask(append(random(1), 10, record(12, "c"))).answered(Refused.class);
+    Refused refused = fixture.ask(append(random(1), 10, record(12, "c"))).answered(Refused.class);
     assertEquals(Code.OUT_OF_SEQUENCE, refused.code());
     assertEquals(17, refused.detail());
   }
 
   @Test
-  void outOfSequenceShowsOnlyWhatIsCommitted() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    Call ahead = bench.ask(append(random(1), 5, record(6, "x")));
-    bench.drain().durable();
+  void anOutOfSequenceRefusalReportsOnlyCommittedState() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    Call ahead = fixture.ask(append(random(1), 5, record(6, "x")));
+    fixture.drain().durable();
     ahead.unanswered();
-    bench.votes(SECOND).votes(THIRD);
+    fixture.votes(SECOND).votes(THIRD);
     assertEquals(1, ahead.answered(Refused.class).detail());
   }
 
   @Test
-  void otherBytesUnderARecordedSequenceAreRefused() {
+  void refusesASequenceNumberReusedForOtherBytes() {
     committed(append(random(1), 0, record(1, "abc")));
-    Refused other = bench.ask(append(random(1), 0, record(1, "abd"))).answered(Refused.class);
+    Refused other = fixture.ask(append(random(1), 0, record(1, "abd"))).answered(Refused.class);
     assertEquals(Code.SEQUENCE_REUSED, other.code());
     assertEquals(1, other.detail());
   }
 
   @Test
-  void whatTheClientHasSeenIsOlderThanTheRow() {
+  void aDuplicateOfAnAcknowledgedAppendIsOlderThanTheRow() {
     committed(append(random(1), 0, record(1, "abc")));
     AppendRecord second = record(2, "de");
     committed(new Append(CHUNK, random(1), new WriterEpoch(0), 1, List.of(second), 1));
-    Appended old = bench.ask(append(random(1), 0, record(1, "abc"))).answered(Appended.class);
+    Appended old = fixture.ask(append(random(1), 0, record(1, "abc"))).answered(Appended.class);
     assertEquals(Kind.OLDER_THAN_ROW, old.outcomes().get(0).kind());
   }
 
   @Test
-  void bytesThatWereDamagedOnTheWayAreRefused() {
+  void refusesBytesDamagedInTransit() {
     Slice bytes = Slice.of(new byte[] {1, 2, 3});
     AppendRecord damaged = new AppendRecord(1, bytes, bytes.crc32c() ^ 1, -1);
-    assertEquals(Code.DAMAGED, bench.ask(append(random(1), 0, damaged)).refused());
+    assertEquals(Code.DAMAGED, fixture.ask(append(random(1), 0, damaged)).refused());
     assertEquals(1, committed(append(random(1), 0, record(1, "abc"))).outcomes().size());
   }
 
   @Test
   void malformedRequestsAreRefused() {
-    assertEquals(Code.INVALID, bench.ask(append(random(1), 0)).refused());
-    assertEquals(Code.INVALID, bench.ask(append(random(1), 1, record(1, "a"))).refused());
-    assertEquals(Code.INVALID, bench.ask(append(random(1), -1, record(1, "a"))).refused());
+    assertEquals(Code.INVALID, fixture.ask(append(random(1), 0)).refused());
+    assertEquals(Code.INVALID, fixture.ask(append(random(1), 1, record(1, "a"))).refused());
+    assertEquals(Code.INVALID, fixture.ask(append(random(1), -1, record(1, "a"))).refused());
     assertEquals(
-        Code.INVALID, bench.ask(append(random(1), 0, record(2, "a"), record(2, "a"))).refused());
-    assertEquals(Code.INVALID, bench.ask(append(random(1), 3, 0, record(1, "a"))).refused());
-    assertEquals(Code.INVALID, bench.ask(append(NAMED, 0, 0, record(1, "a"))).refused());
-    AppendRecord odd = new AppendRecord(1, Slice.EMPTY, 0, -2);
-    assertEquals(Code.INVALID, bench.ask(append(random(1), 0, odd)).refused());
+        Code.INVALID, fixture.ask(append(random(1), 0, record(2, "a"), record(2, "a"))).refused());
+    assertEquals(Code.INVALID, fixture.ask(append(random(1), 3, 0, record(1, "a"))).refused());
+    assertEquals(Code.INVALID, fixture.ask(append(NAMED, 0, 0, record(1, "a"))).refused());
+    AppendRecord negativeLength = new AppendRecord(1, Slice.EMPTY, 0, -2);
+    assertEquals(Code.INVALID, fixture.ask(append(random(1), 0, negativeLength)).refused());
   }
 
   @Test
-  void aRandomWriterThatClaimsAPastIsNotNewButExpired() {
-    assertEquals(Code.WRITER_EXPIRED, bench.ask(append(random(1), 4, record(5, "a"))).refused());
+  void anUnknownRandomWriterWithAPreviousSequenceNumberIsExpired() {
+    assertEquals(Code.WRITER_EXPIRED, fixture.ask(append(random(1), 4, record(5, "a"))).refused());
   }
 
   @Test
-  void aRecordThatNeverFitsIsTooLarge() {
+  void refusesARecordLargerThanTheChunk() {
     String large = "x".repeat((int) CoreFixture.CAPACITY + 1);
-    Refused refused = bench.ask(append(random(1), 0, record(1, large))).answered(Refused.class);
+    Refused refused = fixture.ask(append(random(1), 0, record(1, large))).answered(Refused.class);
     assertEquals(Code.TOO_LARGE, refused.code());
     assertEquals(CoreFixture.CAPACITY, refused.detail());
     assertEquals(1, committed(append(random(1), 0, record(1, "a"))).outcomes().size());
@@ -217,10 +217,10 @@ class AdmissionTest {
   }
 
   @Test
-  void aPreconditionIsHeldAgainstTheLengthWithAllThatWasAdmitted() {
-    Call first = bench.ask(append(random(1), 0, record(1, "abc")));
-    Call second = bench.ask(append(random(2), 0, ifLength(1, "de", 1_003)));
-    bench.commitAll();
+  void aLengthPreconditionCountsUncommittedAppends() {
+    Call first = fixture.ask(append(random(1), 0, record(1, "abc")));
+    Call second = fixture.ask(append(random(2), 0, ifLength(1, "de", 1_003)));
+    fixture.commitAll();
     assertEquals(Kind.COMMITTED, first.answered(Appended.class).outcomes().get(0).kind());
     assertEquals(Kind.COMMITTED, second.answered(Appended.class).outcomes().get(0).kind());
   }
@@ -232,20 +232,20 @@ class AdmissionTest {
     Appended refused = committed(conditional);
     assertEquals(List.of(outcome(Kind.PRECONDITION_FAILED, 2, 1_003, 0)), refused.outcomes());
     committed(append(random(2), 0, record(1, "more")));
-    Appended again = bench.ask(conditional).answered(Appended.class);
-    assertEquals(refused.outcomes(), again.outcomes());
-    // The seq is used up, and no byte was written under it.
+    Appended retry = fixture.ask(conditional).answered(Appended.class);
+    assertEquals(refused.outcomes(), retry.outcomes());
+    // The refused append used up its sequence number but wrote no bytes.
     Appended next = committed(append(random(1), 2, record(3, "f")));
     assertEquals(1_007, next.outcomes().get(0).offset());
   }
 
   @Test
-  void aFailedPreconditionIsNotToldBeforeItIsCommitted() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    Call conditional = bench.ask(append(random(2), 0, ifLength(1, "de", 1_000)));
-    bench.drain().durable();
+  void aFailedPreconditionIsReportedOnlyAfterItsCommit() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    Call conditional = fixture.ask(append(random(2), 0, ifLength(1, "de", 1_000)));
+    fixture.drain().durable();
     conditional.unanswered();
-    bench.votes(SECOND).votes(THIRD);
+    fixture.votes(SECOND).votes(THIRD);
     assertEquals(
         Kind.PRECONDITION_FAILED, conditional.answered(Appended.class).outcomes().get(0).kind());
   }
@@ -261,25 +261,25 @@ class AdmissionTest {
   }
 
   @Test
-  void anOpenIsToldOnlyOnceItIsCommitted() {
-    Call open = bench.ask(new OpenWriter(CHUNK, NAMED, 44, new WriterEpoch(0)));
-    bench.drain().durable().votes(SECOND);
+  void anOpenIsAnsweredOnlyAfterItsCommit() {
+    Call open = fixture.ask(new OpenWriter(CHUNK, NAMED, 44, new WriterEpoch(0)));
+    fixture.drain().durable().votes(SECOND);
     open.unanswered();
-    bench.votes(THIRD);
+    fixture.votes(THIRD);
     open.answered(WriterOpened.class);
   }
 
   @Test
-  void aRepeatedOpenOfTheHolderGetsTheSameEpoch() {
+  void aRetriedOpenGetsTheSameEpoch() {
     opened(44, 0);
     committed(append(NAMED, 1, 0, record(1, "abc")));
-    WriterOpened again = opened(44, 0);
-    assertTrue(again.granted());
-    assertEquals(1, again.row().epoch().value());
-    assertEquals(1, again.row().lastSequence());
+    WriterOpened retry = opened(44, 0);
+    assertTrue(retry.granted());
+    assertEquals(1, retry.row().epoch().value());
+    assertEquals(1, retry.row().lastSequence());
     assertEquals(
         List.of(new RecordedResult(RecordKind.APPEND, 1, 1_000, 3, record(1, "abc").crc32c())),
-        again.row().results());
+        retry.row().results());
   }
 
   @Test
@@ -288,20 +288,20 @@ class AdmissionTest {
     WriterOpened late = opened(45, 0);
     assertFalse(late.granted());
     assertEquals(44, late.row().nonce());
-    WriterOpened living = opened(46, 1);
-    assertTrue(living.granted());
-    assertEquals(2, living.row().epoch().value());
+    WriterOpened current = opened(46, 1);
+    assertTrue(current.granted());
+    assertEquals(2, current.row().epoch().value());
     assertFalse(opened(44, 0).granted());
   }
 
   @Test
-  void anOpenThatIsNotGrantedShowsOnlyWhatIsCommitted() {
+  void aDeniedOpenReportsOnlyCommittedState() {
     opened(44, 0);
-    bench.ask(append(NAMED, 1, 0, record(1, "abc")));
-    Call late = bench.ask(new OpenWriter(CHUNK, NAMED, 45, new WriterEpoch(0)));
-    bench.drain().durable().votes(SECOND);
+    fixture.ask(append(NAMED, 1, 0, record(1, "abc")));
+    Call late = fixture.ask(new OpenWriter(CHUNK, NAMED, 45, new WriterEpoch(0)));
+    fixture.drain().durable().votes(SECOND);
     late.unanswered();
-    bench.votes(THIRD);
+    fixture.votes(THIRD);
     assertEquals(1, late.answered(WriterOpened.class).row().lastSequence());
   }
 
@@ -310,70 +310,71 @@ class AdmissionTest {
     opened(44, 0);
     committed(append(NAMED, 1, 0, record(1, "abc")));
     opened(45, 1);
-    Refused refused = bench.ask(append(NAMED, 1, 0, record(1, "abc"))).answered(Refused.class);
+    Refused refused = fixture.ask(append(NAMED, 1, 0, record(1, "abc"))).answered(Refused.class);
     assertEquals(Code.WRITER_FENCED, refused.code());
     assertEquals(2, refused.detail());
   }
 
   @Test
-  void anEpochItDoesNotKnowYetMeansThatThisIsNotTheTail() {
+  void aFutureEpochIsRefusedAsNotTail() {
     opened(44, 0);
-    assertEquals(Code.NOT_TAIL, bench.ask(append(NAMED, 2, 0, record(1, "a"))).refused());
+    assertEquals(Code.NOT_TAIL, fixture.ask(append(NAMED, 2, 0, record(1, "a"))).refused());
     WriterId other = WriterId.named("other");
-    assertEquals(Code.NOT_TAIL, bench.ask(append(other, 9, 0, record(1, "a"))).refused());
+    assertEquals(Code.NOT_TAIL, fixture.ask(append(other, 9, 0, record(1, "a"))).refused());
     assertEquals(
-        Code.NOT_TAIL, bench.ask(new OpenWriter(CHUNK, NAMED, 45, new WriterEpoch(7))).refused());
+        Code.NOT_TAIL, fixture.ask(new OpenWriter(CHUNK, NAMED, 45, new WriterEpoch(7))).refused());
   }
 
   @Test
-  void anEpochOfAWriterThatIsGoneIsExpired() {
+  void aPastEpochOfAnUnknownWriterIsExpired() {
     opened(44, 0);
     WriterId other = WriterId.named("other");
-    assertEquals(Code.WRITER_EXPIRED, bench.ask(append(other, 1, 0, record(1, "a"))).refused());
+    assertEquals(Code.WRITER_EXPIRED, fixture.ask(append(other, 1, 0, record(1, "a"))).refused());
     assertEquals(
         Code.WRITER_EXPIRED,
-        bench.ask(new OpenWriter(CHUNK, other, 45, new WriterEpoch(1))).refused());
+        fixture.ask(new OpenWriter(CHUNK, other, 45, new WriterEpoch(1))).refused());
   }
 
   @Test
   void epochsAreNeverReusedInAFile() {
     opened(44, 0);
-    Call other = bench.ask(new OpenWriter(CHUNK, WriterId.named("other"), 45, new WriterEpoch(0)));
-    bench.commitAll();
+    Call other =
+        fixture.ask(new OpenWriter(CHUNK, WriterId.named("other"), 45, new WriterEpoch(0)));
+    fixture.commitAll();
     assertEquals(2, other.answered(WriterOpened.class).row().epoch().value());
   }
 
   @Test
-  void aClosedWriterIsStillAnsweredButTakesNothingNew() {
+  void aClosedWriterMayRetryButNotAppend() {
     committed(append(random(1), 0, record(1, "abc")));
-    Call close = bench.ask(new CloseWriter(CHUNK, random(1), new WriterEpoch(0)));
-    bench.drain().durable();
+    Call close = fixture.ask(new CloseWriter(CHUNK, random(1), new WriterEpoch(0)));
+    fixture.drain().durable();
     close.unanswered();
-    bench.votes(SECOND).votes(THIRD);
+    fixture.votes(SECOND).votes(THIRD);
     close.answered(ChunkReply.Done.class);
-    Appended again = bench.ask(append(random(1), 0, record(1, "abc"))).answered(Appended.class);
-    assertEquals(Kind.OLDER_THAN_ROW, again.outcomes().get(0).kind());
-    assertEquals(Code.WRITER_EXPIRED, bench.ask(append(random(1), 1, record(2, "d"))).refused());
+    Appended retry = fixture.ask(append(random(1), 0, record(1, "abc"))).answered(Appended.class);
+    assertEquals(Kind.OLDER_THAN_ROW, retry.outcomes().get(0).kind());
+    assertEquals(Code.WRITER_EXPIRED, fixture.ask(append(random(1), 1, record(2, "d"))).refused());
   }
 
   @Test
-  void closingNobodyOrANamedWriterChangesNothing() {
-    bench
+  void closingAnUnknownOrANamedWriterChangesNothing() {
+    fixture
         .ask(new CloseWriter(CHUNK, random(1), new WriterEpoch(0)))
         .answered(ChunkReply.Done.class);
     assertEquals(
-        Code.INVALID, bench.ask(new CloseWriter(CHUNK, NAMED, new WriterEpoch(1))).refused());
+        Code.INVALID, fixture.ask(new CloseWriter(CHUNK, NAMED, new WriterEpoch(1))).refused());
   }
 
-  /** Leads a chunk that inherited this table. */
+  /** Returns a fixture that leads a chunk that inherited this writer table. */
   private static CoreFixture inheriting(WriterTable table) {
-    CoreFixture bench = new CoreFixture();
+    CoreFixture fixture = new CoreFixture();
     Predecessor before =
         new Predecessor(
             new ChunkId(4), new Position(3, 10, Digest.NONE), List.of(CoreFixture.at(SECOND)));
-    bench.ask(new OpenChunk(chunk(before, HERE, SECOND, THIRD)));
-    bench.answers(SECOND, new ChunkReply.Writers(table));
-    return bench.commitAll();
+    fixture.ask(new OpenChunk(chunk(before, HERE, SECOND, THIRD)));
+    fixture.answers(SECOND, new ChunkReply.Writers(table));
+    return fixture.commitAll();
   }
 
   private static WriterRow row(WriterId writer, Life life, long epoch, long last) {
@@ -382,7 +383,7 @@ class AdmissionTest {
   }
 
   @Test
-  void whatIsInheritedIsADuplicateInTheNextChunk() {
+  void detectsADuplicateFromThePreviousChunk() {
     AppendRecord record = record(3, "abc");
     RecordedResult result = new RecordedResult(RecordKind.APPEND, 3, 77, 3, record.crc32c());
     WriterRow row =
@@ -397,12 +398,12 @@ class AdmissionTest {
             List.of(result),
             0);
     CoreFixture next = inheriting(new WriterTable(new WriterEpoch(0), List.of(row)));
-    Appended again = next.ask(append(random(1), 2, record)).answered(Appended.class);
-    assertEquals(List.of(outcome(Kind.DUPLICATE, 3, 77, 3)), again.outcomes());
+    Appended retry = next.ask(append(random(1), 2, record)).answered(Appended.class);
+    assertEquals(List.of(outcome(Kind.DUPLICATE, 3, 77, 3)), retry.outcomes());
   }
 
   @Test
-  void aTombstoneAnswersExpiredForEver() {
+  void anInheritedTombstoneRefusesItsWriter() {
     CoreFixture next =
         inheriting(new WriterTable(new WriterEpoch(3), List.of(row(NAMED, Life.EXPIRED, 3, 8))));
     assertEquals(Code.WRITER_EXPIRED, next.ask(append(NAMED, 3, 8, record(9, "a"))).refused());
@@ -412,7 +413,7 @@ class AdmissionTest {
   }
 
   @Test
-  void aTableFullOfLongNamesTakesNoNewWriter() {
+  void aTableFullOfLongNamesRefusesAnotherLongName() {
     List<WriterRow> rows = new ArrayList<>();
     int names = Limits.WRITER_IDS_BYTES_MAX / Limits.WRITER_NAME_BYTES_MAX;
     for (int i = 0; i < names; i++) {
@@ -430,7 +431,7 @@ class AdmissionTest {
   }
 
   @Test
-  void aFullTableTakesNoNewWriterButServesTheOthers() {
+  void aFullTableRefusesNewWritersButServesKnownOnes() {
     List<WriterRow> rows = new ArrayList<>();
     for (int i = 0; i < Limits.WRITERS_PER_FILE_MAX; i++) {
       rows.add(row(WriterId.random(new Id128(1, i)), Life.ACTIVE, 0, 1));

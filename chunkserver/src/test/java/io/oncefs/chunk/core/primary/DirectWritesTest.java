@@ -37,262 +37,275 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The next LSN, left to a writer that appends alone, from the side of the primary. */
+/**
+ * Tests the primary's side of direct writes, in which it grants the next LSN to a lone writer. The
+ * grant is called a turn.
+ */
 class DirectWritesTest {
-  private static final WriterId LONE = random(1);
+  private static final WriterId LONE_WRITER = random(1);
   private static final int APPENDS = DirectWriteSettings.DEFAULT.afterAppends() + 1;
 
-  private final CoreFixture bench = CoreFixture.leading();
+  private final CoreFixture fixture = CoreFixture.leading();
   private Position at = Position.ZERO;
-  private long last;
+  private long lastSequence;
 
-  private Append next(boolean takesTurns) {
-    last++;
+  private Append next(boolean acceptsTurn) {
+    lastSequence++;
     return new Append(
-        CHUNK, LONE, new WriterEpoch(0), last - 1, List.of(record(last, "a")), 0, takesTurns, null);
+        CHUNK,
+        LONE_WRITER,
+        new WriterEpoch(0),
+        lastSequence - 1,
+        List.of(record(lastSequence, "a")),
+        0,
+        acceptsTurn,
+        null);
   }
 
-  private Appended appendsAlone(boolean takesTurns) {
-    Call append = bench.ask(next(takesTurns));
-    bench.drain().durable();
-    bench.votes(SECOND).votes(THIRD);
+  private Appended appendAndCommit(boolean acceptsTurn) {
+    Call append = fixture.ask(next(acceptsTurn));
+    fixture.drain().durable();
+    fixture.votes(SECOND).votes(THIRD);
     return append.answered(Appended.class);
   }
 
-  /** Appends until it has the turn. */
-  private void getsTheTurn() {
+  /** Appends until the primary grants the turn. */
+  private void acquireTurn() {
     for (int i = 1; i < APPENDS; i++) {
-      assertNull(appendsAlone(true).turn(), "not after " + i);
+      assertNull(appendAndCommit(true).turn(), "not after " + i);
     }
-    Position turn = appendsAlone(true).turn();
+    Position turn = appendAndCommit(true).turn();
     assertNotNull(turn);
     at = turn;
   }
 
-  /** The next append, as it was sent to the other replicas. */
-  private Append own() {
+  /**
+   * Returns the next append as a direct write, which the writer has also sent to the other
+   * replicas.
+   */
+  private Append directWrite() {
     Append append = next(true);
     AppendRecord record = append.records().get(0);
     IdempotencyRecord stored =
         IdempotencyRecord.ofAppend(
-            LONE, new WriterEpoch(0), last - 1, record, 0, 1_000 + at.length());
+            LONE_WRITER, new WriterEpoch(0), lastSequence - 1, record, 0, 1_000 + at.length());
     at = new Batch(List.of(stored), record.bytes()).after(at);
     return append.preparedTo(at);
   }
 
-  private SealReason sealAsked() {
+  private SealReason lastSealReason() {
     return assertInstanceOf(
-            SealChunk.class, bench.masterRequests.get(bench.masterRequests.size() - 1))
+            SealChunk.class, fixture.masterRequests.get(fixture.masterRequests.size() - 1))
         .reason();
   }
 
   @Test
-  void oneThatAppendsAloneAgainAndAgainGetsTheNextLsn() {
-    getsTheTurn();
+  void grantsTheTurnToALoneWriterAfterRepeatedAppends() {
+    acquireTurn();
     assertEquals(APPENDS + 1, at.lsn());
     assertEquals(APPENDS, at.length());
   }
 
   @Test
-  void oneThatPausesDoesNot() {
+  void grantsNoTurnToAWriterThatPauses() {
     for (int i = 0; i < 2 * APPENDS; i++) {
-      assertNull(appendsAlone(true).turn());
-      bench.advance(2);
+      assertNull(appendAndCommit(true).turn());
+      fixture.advance(2);
     }
   }
 
   @Test
-  void norOneThatWouldNotKnowWhatToDoWithIt() {
+  void grantsNoTurnToAWriterThatDoesNotAcceptIt() {
     for (int i = 0; i < 2 * APPENDS; i++) {
-      assertNull(appendsAlone(false).turn());
+      assertNull(appendAndCommit(false).turn());
     }
   }
 
   @Test
-  void norOneOfTwo() {
+  void grantsNoTurnWhileTwoWritersAlternate() {
     for (int i = 0; i < 2 * APPENDS; i++) {
-      Call other = bench.ask(CoreFixture.append(random(2), i, record(i + 1, "b")));
-      bench.drain().durable();
-      bench.votes(SECOND).votes(THIRD);
+      Call other = fixture.ask(CoreFixture.append(random(2), i, record(i + 1, "b")));
+      fixture.drain().durable();
+      fixture.votes(SECOND).votes(THIRD);
       other.answered(Appended.class);
-      assertNull(appendsAlone(true).turn());
+      assertNull(appendAndCommit(true).turn());
     }
   }
 
   @Test
-  void whatItHasSentToTheOthersIsStoredHereAndNotSentAgain() {
-    getsTheTurn();
-    Call append = bench.ask(own());
-    bench.drain();
-    assertEquals(0, bench.preparesTo(SECOND));
+  void storesADirectWriteWithoutReplicatingIt() {
+    acquireTurn();
+    Call append = fixture.ask(directWrite());
+    fixture.drain();
+    assertEquals(0, fixture.preparesTo(SECOND));
     append.unanswered();
-    bench.durable();
+    fixture.durable();
     assertEquals(new Vote(at, true), append.reply);
   }
 
   @Test
-  void theNextOneSaysThatAllHaveVotedForTheOneBefore() {
-    getsTheTurn();
-    bench.ask(own());
-    bench.drain().durable();
-    Call length = bench.ask(new CommittedLength(CHUNK));
+  void aLengthQueryWaitsUntilTheTurnIsReturned() {
+    acquireTurn();
+    fixture.ask(directWrite());
+    fixture.drain().durable();
+    Call length = fixture.ask(new CommittedLength(CHUNK));
     length.unanswered();
-    bench.ask(own());
-    bench.drain();
+    fixture.ask(directWrite());
+    fixture.drain();
     length.unanswered();
     Position end = at;
-    bench.durable();
-    Call returned = bench.ask(new ReturnTurn(CHUNK, end, true));
+    fixture.durable();
+    Call returned = fixture.ask(new ReturnTurn(CHUNK, end, true));
     returned.answered(Done.class);
     assertEquals(end.length(), length.answered(CommittedTo.class).length());
   }
 
   @Test
-  void anybodyElseIsHeardWhenTheTurnIsReturned() {
-    getsTheTurn();
-    Call other = bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
-    Call own = bench.ask(own());
-    bench.drain().durable();
-    assertFalse(own.answered(Vote.class).turn(), "somebody waits");
+  void defersOtherWritersUntilTheTurnIsReturned() {
+    acquireTurn();
+    Call other = fixture.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    Call directWrite = fixture.ask(directWrite());
+    fixture.drain().durable();
+    assertFalse(directWrite.answered(Vote.class).turn(), "another writer is waiting");
     other.unanswered();
-    assertEquals(0, bench.preparesTo(SECOND));
-    bench.ask(new ReturnTurn(CHUNK, at, true));
-    bench.drain();
-    assertEquals(at, bench.prepareTo(SECOND).before());
-    bench.durable().votes(SECOND).votes(THIRD);
+    assertEquals(0, fixture.preparesTo(SECOND));
+    fixture.ask(new ReturnTurn(CHUNK, at, true));
+    fixture.drain();
+    assertEquals(at, fixture.prepareTo(SECOND).before());
+    fixture.durable().votes(SECOND).votes(THIRD);
     other.answered(Appended.class);
   }
 
   @Test
-  void aLateCopyOfAReturnDoesNotCount() {
-    getsTheTurn();
+  void ignoresAStaleReturnOfTheTurn() {
+    acquireTurn();
     Position before = at;
-    bench.ask(own());
-    bench.drain().durable();
-    bench.ask(new ReturnTurn(CHUNK, before, true));
-    Call other = bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
-    bench.drain();
+    fixture.ask(directWrite());
+    fixture.drain().durable();
+    fixture.ask(new ReturnTurn(CHUNK, before, true));
+    Call other = fixture.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    fixture.drain();
     other.unanswered();
-    assertEquals(0, bench.preparesTo(SECOND));
-    assertEquals(0, bench.masterRequests.size());
+    assertEquals(0, fixture.preparesTo(SECOND));
+    assertEquals(0, fixture.masterRequests.size());
   }
 
   @Test
-  void ifSomeReplicaHasNotVotedTheChunkIsSealed() {
-    getsTheTurn();
-    bench.ask(own());
-    bench.drain().durable();
-    bench.ask(new ReturnTurn(CHUNK, at, false));
-    assertEquals(SealReason.REQUESTED, sealAsked());
-    Call length = bench.ask(new CommittedLength(CHUNK));
+  void sealsIfTheTurnIsReturnedWithoutAllVotes() {
+    acquireTurn();
+    fixture.ask(directWrite());
+    fixture.drain().durable();
+    fixture.ask(new ReturnTurn(CHUNK, at, false));
+    assertEquals(SealReason.REQUESTED, lastSealReason());
+    Call length = fixture.ask(new CommittedLength(CHUNK));
     length.unanswered();
   }
 
   @Test
-  void aWriterThatSaysNothingMoreIsAsASilentReplica() {
-    getsTheTurn();
-    bench.drain();
-    bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
-    bench.advance(150).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(0, bench.masterRequests.size());
-    bench.advance(100).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(SealReason.REQUESTED, sealAsked());
+  void sealsIfTheHolderIsSilentWhileAnotherWriterWaits() {
+    acquireTurn();
+    fixture.drain();
+    fixture.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    fixture.advance(150).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(0, fixture.masterRequests.size());
+    fixture.advance(100).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(SealReason.REQUESTED, lastSealReason());
   }
 
   @Test
-  void oneThatMadeNoUseOfItGetsTheNextOneLater() {
-    getsTheTurn();
-    bench.ask(new ReturnTurn(CHUNK, at, true));
+  void anUnusedTurnDelaysTheNextGrant() {
+    acquireTurn();
+    fixture.ask(new ReturnTurn(CHUNK, at, true));
     for (int i = 1; i < 2 * DirectWriteSettings.DEFAULT.afterAppends(); i++) {
-      assertNull(appendsAlone(true).turn(), "not after " + i);
+      assertNull(appendAndCommit(true).turn(), "not after " + i);
     }
-    assertNotNull(appendsAlone(true).turn());
+    assertNotNull(appendAndCommit(true).turn());
   }
 
   @Test
-  void itsTimeCountsFromWhenSomebodyWaits() {
-    getsTheTurn();
-    bench.advance(500);
-    bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
-    bench.advance(150).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(0, bench.masterRequests.size());
-    bench.advance(100).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(SealReason.REQUESTED, sealAsked());
+  void theTimeoutStartsWhenAnotherWriterBeginsToWait() {
+    acquireTurn();
+    fixture.advance(500);
+    fixture.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    fixture.advance(150).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(0, fixture.masterRequests.size());
+    fixture.advance(100).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(SealReason.REQUESTED, lastSealReason());
   }
 
   @Test
-  void noTurnIsGivenWhileVotesTakeLong() {
+  void grantsNoTurnWhileVotesAreSlow() {
     for (int i = 0; i < 2 * APPENDS; i++) {
-      Call append = bench.ask(next(true));
-      bench.drain().durable().advance(50);
-      bench.votes(SECOND).votes(THIRD);
+      Call append = fixture.ask(next(true));
+      fixture.drain().durable().advance(50);
+      fixture.votes(SECOND).votes(THIRD);
       assertNull(append.answered(Appended.class).turn());
     }
   }
 
   @Test
-  void whoWaitsWhenTheChunkEndsIsSentOn() {
-    getsTheTurn();
-    Call other = bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
-    Call own = bench.ask(own());
-    bench.drain().durable();
-    own.answered(Vote.class);
-    bench.ask(new Fence(CHUNK));
-    bench.drain().durable().drain();
-    bench.timer(ChunkTimer.SEAL_TIMEOUT);
+  void redirectsDeferredAppendsWhenTheChunkEnds() {
+    acquireTurn();
+    Call other = fixture.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    Call directWrite = fixture.ask(directWrite());
+    fixture.drain().durable();
+    directWrite.answered(Vote.class);
+    fixture.ask(new Fence(CHUNK));
+    fixture.drain().durable().drain();
+    fixture.timer(ChunkTimer.SEAL_TIMEOUT);
     assertEquals(Refused.Code.NOT_TAIL, other.refused());
   }
 
   @Test
-  void whoWaitsWhenTheChunkClosesWantsTheNextOne() {
-    getsTheTurn();
-    bench.advance(86_400_001).timer(ChunkTimer.TABLE_MEMORY);
-    bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
-    bench.masterReplies(new MasterReply.LeaderConfirmed()).durable();
-    assertEquals(SealReason.CHUNK_FULL, sealAsked());
-    SealChunk seal = (SealChunk) bench.masterRequests.get(bench.masterRequests.size() - 1);
+  void requestsANewTailForDeferredAppends() {
+    acquireTurn();
+    fixture.advance(86_400_001).timer(ChunkTimer.TABLE_MEMORY);
+    fixture.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    fixture.masterReplies(new MasterReply.LeaderConfirmed()).durable();
+    assertEquals(SealReason.CHUNK_FULL, lastSealReason());
+    SealChunk seal = (SealChunk) fixture.masterRequests.get(fixture.masterRequests.size() - 1);
     assertTrue(seal.wantTail());
   }
 
   @Test
-  void itIsGivenMoreTimeIfNobodyWaits() {
-    getsTheTurn();
-    bench.advance(1_900).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(0, bench.masterRequests.size());
-    bench.advance(200).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(SealReason.REQUESTED, sealAsked());
+  void theTimeoutIsLongerIfNoWriterWaits() {
+    acquireTurn();
+    fixture.advance(1_900).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(0, fixture.masterRequests.size());
+    fixture.advance(200).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(SealReason.REQUESTED, lastSealReason());
   }
 
   @Test
-  void nothingElseIsEverStoredAtItsLsn() {
-    getsTheTurn();
-    Append own = own();
-    Append other = own.preparedTo(new Position(at.lsn(), at.length() + 1, at.digest()));
-    Call asking = bench.ask(other);
-    bench.drain();
-    assertTrue(bench.unit().isEmpty(), "nothing is stored");
-    assertEquals(SealReason.REQUESTED, sealAsked());
-    asking.unanswered();
+  void sealsIfADirectWriteClaimsAnotherPosition() {
+    acquireTurn();
+    Append directWrite = directWrite();
+    Append other = directWrite.preparedTo(new Position(at.lsn(), at.length() + 1, at.digest()));
+    Call call = fixture.ask(other);
+    fixture.drain();
+    assertTrue(fixture.unit().isEmpty(), "nothing is stored");
+    assertEquals(SealReason.REQUESTED, lastSealReason());
+    call.unanswered();
   }
 
   @Test
-  void aCopyThatComesAfterTheTurnIsADuplicate() {
-    getsTheTurn();
-    Append own = own();
-    bench.ask(own);
-    bench.drain().durable();
-    bench.ask(new ReturnTurn(CHUNK, at, true));
-    assertEquals(1, bench.ask(own).answered(Appended.class).outcomes().size());
-    assertEquals(0, bench.masterRequests.size());
+  void aDirectWriteRetriedAfterTheTurnIsADuplicate() {
+    acquireTurn();
+    Append directWrite = directWrite();
+    fixture.ask(directWrite);
+    fixture.drain().durable();
+    fixture.ask(new ReturnTurn(CHUNK, at, true));
+    assertEquals(1, fixture.ask(directWrite).answered(Appended.class).outcomes().size());
+    assertEquals(0, fixture.masterRequests.size());
   }
 
   @Test
-  void aRefusalOfTheDiskEndsTheChunk() {
-    getsTheTurn();
-    Call own = bench.ask(own());
-    bench.drain().full().drain();
-    assertEquals(SealReason.REPLICA_BROKEN, sealAsked());
-    bench.timer(ChunkTimer.SEAL_TIMEOUT);
-    assertEquals(Refused.Code.NOT_TAIL, own.refused());
+  void sealsIfTheDiskIsFull() {
+    acquireTurn();
+    Call directWrite = fixture.ask(directWrite());
+    fixture.drain().full().drain();
+    assertEquals(SealReason.REPLICA_BROKEN, lastSealReason());
+    fixture.timer(ChunkTimer.SEAL_TIMEOUT);
+    assertEquals(Refused.Code.NOT_TAIL, directWrite.refused());
   }
 }

@@ -66,26 +66,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sections 1, 2 and 4 of the protocol from the side of a primary. */
+/** Tests how a primary starts a chunk, commits batches and ends the chunk. */
 class PrimaryTest {
-  private static final Position LONG_AGO = new Position(3, 10, Digest.NONE);
+  private static final Position PREVIOUS_END = new Position(3, 10, Digest.NONE);
   private static final long DAY_MILLIS = 86_400_000;
 
-  private CoreFixture bench = CoreFixture.leading();
+  private CoreFixture fixture = CoreFixture.leading();
 
-  private SealChunk lastAsked() {
+  private SealChunk lastSealRequest() {
     return assertInstanceOf(
-        SealChunk.class, bench.masterRequests.get(bench.masterRequests.size() - 1));
+        SealChunk.class, fixture.masterRequests.get(fixture.masterRequests.size() - 1));
   }
 
-  private static ChunkDescription following(ReplicaLocation... valid) {
-    return chunk(new Predecessor(new ChunkId(4), LONG_AGO, List.of(valid)), HERE, SECOND, THIRD);
+  private static ChunkDescription chunkAfter(ReplicaLocation... valid) {
+    return chunk(
+        new Predecessor(new ChunkId(4), PREVIOUS_END, List.of(valid)), HERE, SECOND, THIRD);
   }
 
   private static CoreFixture leadingALargeChunk() {
     ChunkDescription small = chunkLedBy(HERE, SECOND, THIRD);
-    CoreFixture bench = new CoreFixture();
-    bench.ask(
+    CoreFixture fixture = new CoreFixture();
+    fixture.ask(
         new OpenChunk(
             new ChunkDescription(
                 small.chunk(),
@@ -94,339 +95,339 @@ class PrimaryTest {
                 64 << 20,
                 small.replicas(),
                 small.predecessor())));
-    return bench.commitAll();
+    return fixture.commitAll();
   }
 
   // Two-phase commit.
 
   @Test
-  void thePrepareGoesOutBeforeTheOwnDiskHasIt() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain();
-    assertEquals(1, bench.preparesTo(SECOND));
-    assertEquals(1, bench.preparesTo(THIRD));
-    assertInstanceOf(Change.Append.class, bench.unit().get(0));
+  void sendsPreparesBeforeTheLocalWriteIsDurable() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain();
+    assertEquals(1, fixture.preparesTo(SECOND));
+    assertEquals(1, fixture.preparesTo(THIRD));
+    assertInstanceOf(Change.Append.class, fixture.unit().get(0));
   }
 
   @Test
   void aRecordIsCommittedOnlyWhenEveryReplicaHasVoted() {
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain();
-    bench.votes(SECOND).votes(THIRD);
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain();
+    fixture.votes(SECOND).votes(THIRD);
     append.unanswered();
-    bench.durable();
+    fixture.durable();
     assertEquals(1, append.answered(Appended.class).outcomes().size());
   }
 
   @Test
   void twoOfThreeVotesAreNotEnough() {
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable();
-    bench.votes(THIRD);
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable();
+    fixture.votes(THIRD);
     append.unanswered();
-    assertEquals(0, ((CommittedTo) bench.ask(new CommittedLength(CHUNK)).reply).length());
-    bench.votes(SECOND);
+    assertEquals(0, ((CommittedTo) fixture.ask(new CommittedLength(CHUNK)).reply).length());
+    fixture.votes(SECOND);
     append.answered(Appended.class);
-    assertEquals(3, ((CommittedTo) bench.ask(new CommittedLength(CHUNK)).reply).length());
+    assertEquals(3, ((CommittedTo) fixture.ask(new CommittedLength(CHUNK)).reply).length());
   }
 
   @Test
   void aSingleReplicaVotesForItself() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(chunkLedBy(HERE)));
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable().drain();
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkLedBy(HERE)));
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable().drain();
     append.unanswered();
-    bench.durable();
+    fixture.durable();
     append.answered(Appended.class);
   }
 
   @Test
-  void whatWaitsWhileBatchesAreUnderWayJoinsOneBatch() {
+  void mergesAppendsThatWaitForAFullPipeline() {
     int depth = CoreSettings.DEFAULT.pipelineDepth();
     int sent = 0;
     for (int i = 0; i < depth; i++) {
-      // As much as is under way, or it would wait.
+      // Appends as much as is already in flight, because a smaller batch would wait.
       for (int more = Math.max(1, sent); more > 0; more--) {
-        bench.ask(append(random(sent++), 0, record(1, "a")));
+        fixture.ask(append(random(sent++), 0, record(1, "a")));
       }
-      bench.drain().durable();
+      fixture.drain().durable();
     }
     List<Call> waiting = new ArrayList<>();
     for (int i = 0; i < sent; i++) {
-      waiting.add(bench.ask(append(random(100 + i), 0, record(1, "b"))));
+      waiting.add(fixture.ask(append(random(100 + i), 0, record(1, "b"))));
     }
-    bench.drain();
-    assertEquals(depth, bench.preparesTo(SECOND));
-    bench.votes(SECOND).votes(THIRD);
-    assertEquals(depth, bench.preparesTo(SECOND));
-    bench.durable();
-    while (bench.preparesTo(SECOND) > 0) {
-      bench.votes(SECOND).votes(THIRD);
+    fixture.drain();
+    assertEquals(depth, fixture.preparesTo(SECOND));
+    fixture.votes(SECOND).votes(THIRD);
+    assertEquals(depth, fixture.preparesTo(SECOND));
+    fixture.durable();
+    while (fixture.preparesTo(SECOND) > 0) {
+      fixture.votes(SECOND).votes(THIRD);
     }
     waiting.forEach(each -> each.answered(Appended.class));
-    assertEquals(1 + depth + 1, bench.stored.size());
+    assertEquals(1 + depth + 1, fixture.stored.size());
   }
 
   @Test
-  void besideBatchesUnderWayGoesOnlyOneThatIsAsMuchAsTheyAre() {
+  void aBatchWaitsUntilItIsAsLargeAsAllInFlight() {
     for (int i = 0; i < 2; i++) {
-      bench.ask(append(random(i), 0, record(1, "a")));
-      bench.drain().durable();
+      fixture.ask(append(random(i), 0, record(1, "a")));
+      fixture.drain().durable();
     }
-    assertEquals(2, bench.preparesTo(SECOND));
-    bench.ask(append(random(2), 0, record(1, "b")));
-    bench.drain();
-    assertEquals(2, bench.preparesTo(SECOND));
-    bench.ask(append(random(3), 0, record(1, "c")));
-    bench.drain();
-    assertEquals(3, bench.preparesTo(SECOND));
+    assertEquals(2, fixture.preparesTo(SECOND));
+    fixture.ask(append(random(2), 0, record(1, "b")));
+    fixture.drain();
+    assertEquals(2, fixture.preparesTo(SECOND));
+    fixture.ask(append(random(3), 0, record(1, "c")));
+    fixture.drain();
+    assertEquals(3, fixture.preparesTo(SECOND));
   }
 
-  /** To wait would not make them cheaper, and to join them would copy their bytes. */
+  /** Waiting would not make large records cheaper, and merging them would copy their bytes. */
   @Test
-  void largeRecordsGoOutAtOnceEachForItself() {
-    bench = leadingALargeChunk();
+  void sendsEachLargeRecordImmediatelyInItsOwnBatch() {
+    fixture = leadingALargeChunk();
     String large = "x".repeat(1 << 20);
     for (int i = 0; i < 20; i++) {
-      bench.ask(append(random(i), 0, record(1, large)));
+      fixture.ask(append(random(i), 0, record(1, large)));
     }
-    bench.ask(append(random(20), 0, record(1, "a")));
-    bench.ask(append(random(21), 0, record(1, "b")));
-    bench.drain();
-    assertEquals(16, bench.preparesTo(SECOND), "16 MiB are under way");
-    while (bench.preparesTo(SECOND) > 0) {
-      bench.durable().votes(SECOND).votes(THIRD).drain();
+    fixture.ask(append(random(20), 0, record(1, "a")));
+    fixture.ask(append(random(21), 0, record(1, "b")));
+    fixture.drain();
+    assertEquals(16, fixture.preparesTo(SECOND), "16 MiB are in flight");
+    while (fixture.preparesTo(SECOND) > 0) {
+      fixture.durable().votes(SECOND).votes(THIRD).drain();
     }
-    assertEquals(1 + 20 + 1, bench.stored.size());
+    assertEquals(1 + 20 + 1, fixture.stored.size());
   }
 
   @Test
-  void everyPrepareCarriesWhatIsCommitted() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain();
-    assertEquals(1, bench.prepareTo(SECOND).committed());
-    bench.durable().votes(SECOND).votes(THIRD);
-    bench.ask(append(random(1), 1, record(2, "de")));
-    bench.drain();
-    assertEquals(2, bench.prepareTo(SECOND).committed());
+  void everyPrepareCarriesTheCommittedLsn() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain();
+    assertEquals(1, fixture.prepareTo(SECOND).committed());
+    fixture.durable().votes(SECOND).votes(THIRD);
+    fixture.ask(append(random(1), 1, record(2, "de")));
+    fixture.drain();
+    assertEquals(2, fixture.prepareTo(SECOND).committed());
   }
 
   @Test
-  void replicasHearOfTheLastCommitWithoutAPrepare() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.commitAll();
-    assertTrue(bench.timers.contains(ChunkTimer.COMMIT_NOTICE));
-    bench.sent.clear();
-    bench.timer(ChunkTimer.COMMIT_NOTICE);
+  void sendsACommitNoticeIfNoPrepareFollows() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.commitAll();
+    assertTrue(fixture.timers.contains(ChunkTimer.COMMIT_NOTICE));
+    fixture.sent.clear();
+    fixture.timer(ChunkTimer.COMMIT_NOTICE);
     assertEquals(
         List.of(new CommitNotice(CHUNK, 2), new CommitNotice(CHUNK, 2)),
-        bench.sent.stream().map(Effect.Send::request).toList());
-    bench.sent.clear();
-    bench.timer(ChunkTimer.COMMIT_NOTICE);
-    assertTrue(bench.sent.isEmpty());
+        fixture.sent.stream().map(Effect.Send::request).toList());
+    fixture.sent.clear();
+    fixture.timer(ChunkTimer.COMMIT_NOTICE);
+    assertTrue(fixture.sent.isEmpty());
   }
 
   @Test
-  void aVoteForWhatWasNeverSentEndsTheChunk() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable();
-    Position other = bench.prepareTo(SECOND).after();
-    bench.answers(
+  void sealsAfterAVoteForAnUnknownPosition() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable();
+    Position other = fixture.prepareTo(SECOND).after();
+    fixture.answers(
         SECOND,
         new ChunkReply.Vote(new Position(other.lsn(), other.length(), other.digest().with(1))));
-    assertEquals(SealReason.REPLICA_BROKEN, lastAsked().reason());
+    assertEquals(SealReason.REPLICA_BROKEN, lastSealRequest().reason());
   }
 
-  // How a chunk begins.
+  // Starting a chunk.
 
   @Test
   void nothingFollowsBatchZeroBeforeItIsCommitted() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD))).answered(ChunkReply.Done.class);
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain();
-    assertEquals(1, bench.preparesTo(SECOND));
-    bench.durable().votes(SECOND);
-    assertEquals(0, bench.preparesTo(SECOND));
-    bench.votes(THIRD);
-    assertEquals(1, bench.preparesTo(SECOND));
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD))).answered(ChunkReply.Done.class);
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain();
+    assertEquals(1, fixture.preparesTo(SECOND));
+    fixture.durable().votes(SECOND);
+    assertEquals(0, fixture.preparesTo(SECOND));
+    fixture.votes(THIRD);
+    assertEquals(1, fixture.preparesTo(SECOND));
     append.unanswered();
   }
 
   @Test
   void aFirstAppendMakesThePrimaryAskTheMaster() {
-    bench = new CoreFixture();
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
+    fixture = new CoreFixture();
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
     append.unanswered();
-    assertEquals(List.of(new DescribeChunk(CHUNK)), bench.masterRequests);
-    bench.masterReplies(
+    assertEquals(List.of(new DescribeChunk(CHUNK)), fixture.masterRequests);
+    fixture.masterReplies(
         new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
-    bench.commitAll().commitAll();
+    fixture.commitAll().commitAll();
     append.answered(Appended.class);
   }
 
   @Test
-  void anAppendToAChunkOfAnotherServerIsToldSo() {
-    bench = new CoreFixture();
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.masterReplies(
+  void refusesAnAppendToAChunkWithAnotherPrimary() {
+    fixture = new CoreFixture();
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.masterReplies(
         new MasterReply.Chunk(new ChunkInfo(chunkLedBy(SECOND, HERE, THIRD), null)));
     assertEquals(Code.NOT_HERE, append.refused());
-    assertTrue(bench.core.isEvictable());
+    assertTrue(fixture.core.isEvictable());
   }
 
   @Test
-  void anAppendToAChunkThatIsSealedByNowIsToldSo() {
-    bench = new CoreFixture();
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.masterReplies(
-        new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), LONG_AGO)));
+  void refusesAnAppendToASealedChunk() {
+    fixture = new CoreFixture();
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.masterReplies(
+        new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), PREVIOUS_END)));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
   @Test
-  void aMasterThatDoesNotSayWhatTheChunkIsKeepsNobodyWaitingForEver() {
-    bench = new CoreFixture();
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.timer(ChunkTimer.LOOKUP);
+  void refusesAnAppendWhenTheChunkLookupTimesOut() {
+    fixture = new CoreFixture();
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.timer(ChunkTimer.LOOKUP);
     assertEquals(Code.UNAVAILABLE, append.refused());
   }
 
-  /** Who is told to ask again does so every few seconds, for as long as no master leads. */
+  /** A refused client retries every few seconds for as long as no master leads. */
   @Test
-  void aMasterThatDoesNotAnswerIsAskedOnceHoweverOftenAppendersCome() {
-    bench = new CoreFixture();
+  void retriedAppendsShareOneChunkLookup() {
+    fixture = new CoreFixture();
     for (int i = 0; i < 3; i++) {
-      Call append = bench.ask(append(random(1), 0, record(1, "abc")));
+      Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
       append.unanswered();
-      bench.timer(ChunkTimer.LOOKUP);
+      fixture.timer(ChunkTimer.LOOKUP);
       assertEquals(Code.UNAVAILABLE, append.refused());
     }
-    assertEquals(1, bench.masterRequests.size());
+    assertEquals(1, fixture.masterRequests.size());
   }
 
   @Test
-  void aChunkOpenedForAnEarlierStartIsNeverBegunButSealed() {
-    bench = new CoreFixture();
-    bench.context.generation = new Generation(2);
-    Call open = bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
+  void sealsAChunkAssignedToAnEarlierGeneration() {
+    fixture = new CoreFixture();
+    fixture.context.generation = new Generation(2);
+    Call open = fixture.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
     assertEquals(Code.NOT_TAIL, open.refused());
-    assertEquals(SealReason.PRIMARY_RESTARTED, lastAsked().reason());
+    assertEquals(SealReason.PRIMARY_RESTARTED, lastSealRequest().reason());
   }
 
   @Test
-  void whoAppendsToSuchAChunkWaitsForTheSeal() {
-    bench = new CoreFixture();
-    bench.context.generation = new Generation(2);
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.masterReplies(
+  void anAppendToAChunkOfAnEarlierGenerationWaitsForTheSeal() {
+    fixture = new CoreFixture();
+    fixture.context.generation = new Generation(2);
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.masterReplies(
         new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
     append.unanswered();
-    assertEquals(SealReason.PRIMARY_RESTARTED, lastAsked().reason());
-    bench.masterReplies(new SealDecided(CHUNK, Position.ZERO, null));
+    assertEquals(SealReason.PRIMARY_RESTARTED, lastSealRequest().reason());
+    fixture.masterReplies(new SealDecided(CHUNK, Position.ZERO, null));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
-  /** Who fenced it has it sealed. */
+  /** The master that fenced the chunk also seals it. */
   @Test
-  void whoAppendsToOneThatIsFencedMeanwhileIsToldSo() {
-    bench = new CoreFixture();
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.ask(new Fence(CHUNK));
-    bench.masterReplies(
+  void refusesAnAppendToAChunkFencedDuringTheLookup() {
+    fixture = new CoreFixture();
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.ask(new Fence(CHUNK));
+    fixture.masterReplies(
         new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
   @Test
-  void nothingIsAdmittedBeforeTheStartIsRegistered() {
-    bench = new CoreFixture();
-    bench.context.registered = false;
-    assertEquals(Code.NOT_REGISTERED, bench.ask(append(random(1), 0, record(1, "a"))).refused());
+  void admitsNothingBeforeRegistration() {
+    fixture = new CoreFixture();
+    fixture.context.registered = false;
+    assertEquals(Code.NOT_REGISTERED, fixture.ask(append(random(1), 0, record(1, "a"))).refused());
     assertEquals(
-        Code.NOT_REGISTERED, bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD))).refused());
+        Code.NOT_REGISTERED, fixture.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD))).refused());
   }
 
   @Test
-  void theWriterTableIsAskedOfTheValidReplicasOneAfterTheOther() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND), CoreFixture.at(THIRD))));
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    assertEquals(new FetchWriters(new ChunkId(4), LONG_AGO), bench.sent.get(0).request());
-    bench.failCallTo(SECOND);
-    bench.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
-    bench.commitAll().commitAll();
+  void fetchesTheWriterTableFromEachValidReplicaInOrder() {
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND), CoreFixture.at(THIRD))));
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    assertEquals(new FetchWriters(new ChunkId(4), PREVIOUS_END), fixture.sent.get(0).request());
+    fixture.failCallTo(SECOND);
+    fixture.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
+    fixture.commitAll().commitAll();
     append.answered(Appended.class);
   }
 
   @Test
-  void thisServersOwnCopyOfTheTableIsAskedFirst() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND), CoreFixture.at(HERE))));
-    assertEquals(HERE, bench.sent.get(0).to().store());
+  void fetchesTheWriterTableFromTheLocalReplicaFirst() {
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND), CoreFixture.at(HERE))));
+    assertEquals(HERE, fixture.sent.get(0).to().store());
   }
 
   @Test
-  void whenNoReplicaHasTheTableTheMasterIsAskedWhereTheyAreByNow() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
-    bench.answers(SECOND, new Refused(Code.NOT_HERE, 0, ""));
-    assertTrue(bench.timers.contains(ChunkTimer.FETCH_TABLE));
-    bench.timer(ChunkTimer.FETCH_TABLE);
-    assertEquals(List.of(new DescribeChunk(CHUNK)), bench.masterRequests);
-    bench.masterReplies(
-        new MasterReply.Chunk(new ChunkInfo(following(CoreFixture.at(THIRD)), null)));
-    bench.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
-    assertEquals(1, bench.preparesTo(SECOND));
+  void refreshesTheLocationsIfNoReplicaHasTheTable() {
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
+    fixture.answers(SECOND, new Refused(Code.NOT_HERE, 0, ""));
+    assertTrue(fixture.timers.contains(ChunkTimer.FETCH_TABLE));
+    fixture.timer(ChunkTimer.FETCH_TABLE);
+    assertEquals(List.of(new DescribeChunk(CHUNK)), fixture.masterRequests);
+    fixture.masterReplies(
+        new MasterReply.Chunk(new ChunkInfo(chunkAfter(CoreFixture.at(THIRD)), null)));
+    fixture.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
+    assertEquals(1, fixture.preparesTo(SECOND));
   }
 
   @Test
   void aTailThatDoesNotStartInTimeIsSealed() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.advance(2_000).timer(ChunkTimer.START);
-    assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.advance(2_000).timer(ChunkTimer.START);
+    assertEquals(SealReason.TAIL_NOT_STARTED, lastSealRequest().reason());
     append.unanswered();
-    bench.masterReplies(new SealDecided(CHUNK, Position.ZERO, null));
+    fixture.masterReplies(new SealDecided(CHUNK, Position.ZERO, null));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
-  private static final Refused IN_HAND = new Refused(Code.IN_HAND, 0, "in hand");
+  private static final Refused STILL_LOADING = new Refused(Code.IN_HAND, 0, "in hand");
 
   @Test
-  void aTableThatIsInHandIsWaitedForAndAskedForAgainWhereItIs() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND), CoreFixture.at(THIRD))));
-    bench.advance(1_000).answers(SECOND, IN_HAND);
-    bench.advance(100).timer(ChunkTimer.FETCH_TABLE);
-    assertEquals(SECOND, bench.sent.get(0).to().store());
-    assertTrue(bench.sent.get(0).timeoutNanos() > 5_000 * CoreFixture.MILLISECOND);
-    bench.advance(900).timer(ChunkTimer.START);
-    assertEquals(List.of(), bench.masterRequests, "it makes progress");
-    bench.advance(3_000).answers(SECOND, new ChunkReply.Writers(WriterTable.EMPTY));
-    bench.commitAll();
-    bench.advance(20_000).timer(ChunkTimer.START);
-    assertEquals(List.of(), bench.masterRequests, "it has started");
+  void retriesTheSameReplicaWhileItLoadsTheTable() {
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND), CoreFixture.at(THIRD))));
+    fixture.advance(1_000).answers(SECOND, STILL_LOADING);
+    fixture.advance(100).timer(ChunkTimer.FETCH_TABLE);
+    assertEquals(SECOND, fixture.sent.get(0).to().store());
+    assertTrue(fixture.sent.get(0).timeoutNanos() > 5_000 * CoreFixture.MILLISECOND);
+    fixture.advance(900).timer(ChunkTimer.START);
+    assertEquals(List.of(), fixture.masterRequests, "loading extends the deadline");
+    fixture.advance(3_000).answers(SECOND, new ChunkReply.Writers(WriterTable.EMPTY));
+    fixture.commitAll();
+    fixture.advance(20_000).timer(ChunkTimer.START);
+    assertEquals(List.of(), fixture.masterRequests, "the chunk has started");
   }
 
   @Test
-  void aTableThatIsInHandForTooLongIsGivenUp() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
+  void sealsIfTheTableLoadsForTooLong() {
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
     for (int i = 0; i < 60; i++) {
-      bench.advance(900).answers(SECOND, IN_HAND);
-      bench.advance(100).timer(ChunkTimer.FETCH_TABLE);
+      fixture.advance(900).answers(SECOND, STILL_LOADING);
+      fixture.advance(100).timer(ChunkTimer.FETCH_TABLE);
     }
-    bench.timer(ChunkTimer.START);
-    assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
+    fixture.timer(ChunkTimer.START);
+    assertEquals(SealReason.TAIL_NOT_STARTED, lastSealRequest().reason());
   }
 
   private static WriterTable tableOf(int writers) {
-    WriterState fold = WriterState.of(WriterTable.EMPTY);
+    WriterState state = WriterState.of(WriterTable.EMPTY);
     for (int i = 1; i <= writers; i++) {
-      fold.apply(
+      state.apply(
           new ChunkId(4),
           1,
           new IdempotencyRecord(
@@ -441,362 +442,365 @@ class PrimaryTest {
               0),
           0);
     }
-    return fold.table();
+    return state.table();
   }
 
   @Test
-  void aLargeTableHasTheTimeItNeedsAndWhoWaitsForItIsToldSo() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
-    Call early = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.advance(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
-    bench.timer(ChunkTimer.DEFERRED_TIMEOUT);
+  void aLargeTableExtendsTheStartDeadlineAndWaitingAppendsGetOverloaded() {
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
+    Call early = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.advance(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
+    fixture.timer(ChunkTimer.DEFERRED_TIMEOUT);
     early.unanswered();
-    bench.timer(ChunkTimer.DEFERRED_TIMEOUT);
-    assertEquals(Code.OVERLOADED, early.refused(), "so the client does not give this server up");
-    Call late = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.advance(1_000).timer(ChunkTimer.START);
-    assertEquals(List.of(), bench.masterRequests, "ten megabytes take their time");
-    bench.commitAll().commitAll();
+    fixture.timer(ChunkTimer.DEFERRED_TIMEOUT);
+    assertEquals(Code.OVERLOADED, early.refused(), "the client should retry on this server");
+    Call late = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.advance(1_000).timer(ChunkTimer.START);
+    assertEquals(List.of(), fixture.masterRequests, "a 10 MB table extends the deadline");
+    fixture.commitAll().commitAll();
     late.answered(Appended.class);
-    assertEquals(List.of(), bench.masterRequests);
+    assertEquals(List.of(), fixture.masterRequests);
   }
 
   @Test
-  void aLargeTableThatIsNotStoredInItsTimeIsGivenUp() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
-    bench.advance(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
-    bench.advance(6_000).timer(ChunkTimer.START);
-    assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
+  void sealsIfALargeTableIsNotStoredInTime() {
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
+    fixture.advance(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
+    fixture.advance(6_000).timer(ChunkTimer.START);
+    assertEquals(SealReason.TAIL_NOT_STARTED, lastSealRequest().reason());
   }
 
   // Memory for writer tables.
 
   @Test
-  void aLargeTableForWhichThereIsNoMemoryIsLeftToAnotherServer() {
-    bench = new CoreFixture();
-    bench.context.tables =
+  void sealsIfTheTableExceedsTheMemoryBudget() {
+    fixture = new CoreFixture();
+    fixture.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(1 << 20));
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
-    bench.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
-    assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
-    assertEquals(0, bench.context.tables.usedBytes());
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
+    fixture.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
+    assertEquals(SealReason.TAIL_NOT_STARTED, lastSealRequest().reason());
+    assertEquals(0, fixture.context.tables.usedBytes());
   }
 
   @Test
-  void underPressureAChunkThatNobodyUsesIsSealedAndItsTableLeavesMemory() {
-    bench = new CoreFixture();
-    bench.context.tables =
+  void memoryPressureSealsAnIdleChunkAndFreesItsTable() {
+    fixture = new CoreFixture();
+    fixture.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(5 << 20));
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
-    bench.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
-    bench.commitAll().commitAll();
-    long used = bench.context.tables.usedBytes();
-    assertTrue(used > 10_000 * 300, "it is counted: " + used);
-    bench.advance(11_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.masterRequests, "there is enough");
-    bench.context.tables.add(1 << 20);
-    bench.timer(ChunkTimer.TABLE_MEMORY);
-    bench.durable();
-    SealChunk seal = lastAsked();
-    assertNotNull(seal.clean(), "nothing is lost");
-    assertTrue(!seal.wantTail(), "nobody waits");
-    bench.ask(new Sealed(CHUNK, seal.clean().at()));
-    bench.drain().durable();
-    bench.timer(ChunkTimer.RETIRE);
-    assertEquals(1 << 20, bench.context.tables.usedBytes());
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
+    fixture.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
+    fixture.commitAll().commitAll();
+    long used = fixture.context.tables.usedBytes();
+    assertTrue(used > 10_000 * 300, "bytes counted: " + used);
+    fixture.advance(11_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), fixture.masterRequests, "there is no memory pressure yet");
+    fixture.context.tables.add(1 << 20);
+    fixture.timer(ChunkTimer.TABLE_MEMORY);
+    fixture.durable();
+    SealChunk seal = lastSealRequest();
+    assertNotNull(seal.clean(), "the seal is clean");
+    assertTrue(!seal.wantTail(), "an idle chunk needs no successor");
+    fixture.ask(new Sealed(CHUNK, seal.clean().at()));
+    fixture.drain().durable();
+    fixture.timer(ChunkTimer.RETIRE);
+    assertEquals(1 << 20, fixture.context.tables.usedBytes());
   }
 
   @Test
-  void whereThereIsTooMuchAlsoSmallTablesLeaveMemoryWhenNobodyUsesThem() {
-    bench = new CoreFixture();
-    bench.context.tables =
+  void anExceededBudgetAlsoSealsIdleChunksWithSmallTables() {
+    fixture = new CoreFixture();
+    fixture.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(5 << 20));
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
-    bench.answers(SECOND, new ChunkReply.Writers(tableOf(100)));
-    bench.commitAll().commitAll();
-    assertTrue(bench.timers.contains(ChunkTimer.TABLE_MEMORY), "it is looked after");
-    bench.context.tables.add(4 << 20);
-    bench.advance(11_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.masterRequests, "large ones go first");
-    bench.context.tables.add(4 << 20);
-    Call used = bench.ask(append(random(1_000), 0, record(1, "abc")));
-    bench.commitAll();
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
+    fixture.answers(SECOND, new ChunkReply.Writers(tableOf(100)));
+    fixture.commitAll().commitAll();
+    assertTrue(fixture.timers.contains(ChunkTimer.TABLE_MEMORY), "a memory check is scheduled");
+    fixture.context.tables.add(4 << 20);
+    fixture.advance(11_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), fixture.masterRequests, "large tables are evicted first");
+    fixture.context.tables.add(4 << 20);
+    Call used = fixture.ask(append(random(1_000), 0, record(1, "abc")));
+    fixture.commitAll();
     used.answered(Appended.class);
-    bench.advance(9_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.masterRequests, "it is in use");
-    bench.advance(2_000).timer(ChunkTimer.TABLE_MEMORY);
-    bench.durable();
-    assertNotNull(lastAsked().clean());
-    assertTrue(!lastAsked().wantTail(), "nobody waits");
+    fixture.advance(9_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), fixture.masterRequests, "the chunk is in use");
+    fixture.advance(2_000).timer(ChunkTimer.TABLE_MEMORY);
+    fixture.durable();
+    assertNotNull(lastSealRequest().clean());
+    assertTrue(!lastSealRequest().wantTail(), "an idle chunk needs no successor");
   }
 
   @Test
-  void underPressureAChunkInUseGoesOnUntilThereIsTooMuch() {
-    bench = new CoreFixture();
-    bench.context.tables =
+  void anActiveChunkStaysOpenUntilTheBudgetIsExceeded() {
+    fixture = new CoreFixture();
+    fixture.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(5 << 20));
-    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
-    bench.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
-    bench.commitAll().commitAll();
-    bench.context.tables.add(1 << 20);
-    bench.advance(9_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.masterRequests);
-    bench.context.tables.add(1 << 20);
-    bench.timer(ChunkTimer.TABLE_MEMORY);
-    bench.durable();
-    assertNotNull(lastAsked().clean());
+    fixture.ask(new OpenChunk(chunkAfter(CoreFixture.at(SECOND))));
+    fixture.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
+    fixture.commitAll().commitAll();
+    fixture.context.tables.add(1 << 20);
+    fixture.advance(9_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), fixture.masterRequests);
+    fixture.context.tables.add(1 << 20);
+    fixture.timer(ChunkTimer.TABLE_MEMORY);
+    fixture.durable();
+    assertNotNull(lastSealRequest().clean());
   }
 
-  /** However small their tables are: a server must not run out of memory for files at rest. */
+  /** Even with small tables, idle files must not exhaust a server's memory. */
   @Test
-  void whereThereAreTooManyChunksThoseThatNobodyUsesLeaveMemory() {
-    bench = new CoreFixture();
-    bench.context.tables =
+  void sealsIdleChunksWhenTooManyAreOpen() {
+    fixture = new CoreFixture();
+    fixture.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(1 << 20));
-    bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
-    bench.commitAll();
-    long counted = bench.context.tables.usedBytes();
-    assertTrue(counted >= WriterTableLimits.DEFAULT.chunkBytes(), "it is counted: " + counted);
-    bench.context.tables.add(1 << 20);
-    bench.advance(3_600_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.masterRequests, "it may be in use");
-    bench.advance(1).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(1 << 20, bench.context.tables.usedBytes(), "one may be enough");
-    bench.durable();
-    assertTrue(!lastAsked().wantTail(), "nobody waits");
+    fixture.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
+    fixture.commitAll();
+    long counted = fixture.context.tables.usedBytes();
+    assertTrue(counted >= WriterTableLimits.DEFAULT.chunkBytes(), "bytes counted: " + counted);
+    fixture.context.tables.add(1 << 20);
+    fixture.advance(3_600_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), fixture.masterRequests, "the chunk has not been idle for long enough");
+    fixture.advance(1).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(1 << 20, fixture.context.tables.usedBytes(), "the chunk is no longer counted");
+    fixture.durable();
+    assertTrue(!lastSealRequest().wantTail(), "an idle chunk needs no successor");
   }
 
   @Test
-  void anOldChunkEndsOnceAMasterLeadsAndHasASuccessorIfItIsInUse() {
-    bench = CoreFixture.leading();
-    bench.advance(DAY_MILLIS).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.masterRequests, "not yet");
-    bench.advance(1).timer(ChunkTimer.TABLE_MEMORY);
-    assertInstanceOf(ConfirmLeader.class, bench.masterRequests.get(0));
-    Call used = bench.ask(append(random(1_000), 0, record(1, "abc")));
-    bench.commitAll();
+  void anOldActiveChunkIsSealedWithASuccessorOnceAMasterLeads() {
+    fixture = CoreFixture.leading();
+    fixture.advance(DAY_MILLIS).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), fixture.masterRequests, "not yet");
+    fixture.advance(1).timer(ChunkTimer.TABLE_MEMORY);
+    assertInstanceOf(ConfirmLeader.class, fixture.masterRequests.get(0));
+    Call used = fixture.ask(append(random(1_000), 0, record(1, "abc")));
+    fixture.commitAll();
     used.answered(Appended.class);
-    bench.masterReplies(new MasterReply.LeaderConfirmed()).durable();
-    assertTrue(lastAsked().wantTail());
+    fixture.masterReplies(new MasterReply.LeaderConfirmed()).durable();
+    assertTrue(lastSealRequest().wantTail());
   }
 
   @Test
-  void anOldChunkThatNobodyUsesHasNoSuccessor() {
-    bench = CoreFixture.leading();
-    bench.advance(DAY_MILLIS + 1).timer(ChunkTimer.TABLE_MEMORY);
-    bench.masterReplies(new MasterReply.LeaderConfirmed()).durable();
-    assertTrue(!lastAsked().wantTail());
+  void anOldIdleChunkIsSealedWithoutASuccessor() {
+    fixture = CoreFixture.leading();
+    fixture.advance(DAY_MILLIS + 1).timer(ChunkTimer.TABLE_MEMORY);
+    fixture.masterReplies(new MasterReply.LeaderConfirmed()).durable();
+    assertTrue(!lastSealRequest().wantTail());
   }
 
   @Test
-  void aReplicaThatIsNotRegisteredYetIsOfferedBatchZeroAgain() {
-    bench = new CoreFixture();
-    bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
-    bench.drain().durable();
-    bench.answers(SECOND, Refusals.NOT_REGISTERED);
-    assertTrue(bench.masterRequests.isEmpty());
-    bench.timer(ChunkTimer.RESEND_FIRST_BATCH);
-    bench.votes(SECOND).votes(THIRD);
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain();
-    assertEquals(1, bench.preparesTo(SECOND));
+  void resendsBatchZeroToAnUnregisteredReplica() {
+    fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
+    fixture.drain().durable();
+    fixture.answers(SECOND, Refusals.NOT_REGISTERED);
+    assertTrue(fixture.masterRequests.isEmpty());
+    fixture.timer(ChunkTimer.RESEND_FIRST_BATCH);
+    fixture.votes(SECOND).votes(THIRD);
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain();
+    assertEquals(1, fixture.preparesTo(SECOND));
   }
 
-  // How a chunk ends.
+  // Ending a chunk.
 
   @Test
-  void aBrokenStreamMeansSealNow() {
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable();
-    bench.failCallTo(SECOND);
-    assertEquals(SealReason.REPLICA_BROKEN, lastAsked().reason());
-    assertTrue(lastAsked().wantTail());
-    assertNull(lastAsked().clean());
+  void sealsImmediatelyAfterAFailedCall() {
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable();
+    fixture.failCallTo(SECOND);
+    assertEquals(SealReason.REPLICA_BROKEN, lastSealRequest().reason());
+    assertTrue(lastSealRequest().wantTail());
+    assertNull(lastSealRequest().clean());
     append.unanswered();
   }
 
   @Test
-  void aRefusedPrepareMeansSealNowAndOnlyOnce() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable();
-    bench.answers(SECOND, new Refused(Code.DISK_FULL, 0, ""));
-    bench.answers(THIRD, new Refused(Code.FENCED, 0, ""));
-    assertEquals(1, bench.masterRequests.size());
+  void requestsOneSealForSeveralRefusedPrepares() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable();
+    fixture.answers(SECOND, new Refused(Code.DISK_FULL, 0, ""));
+    fixture.answers(THIRD, new Refused(Code.FENCED, 0, ""));
+    assertEquals(1, fixture.masterRequests.size());
   }
 
-  /** Votes for next to nothing say little about how long 16 MiB take. */
+  /** The latency of votes for tiny batches does not predict how long 16 MiB take. */
   @Test
-  void aSlowDiskIsNotSilentWhileManyBytesAreUnderWay() {
-    bench = leadingALargeChunk();
+  void manyBytesInFlightExtendTheVoteTimeout() {
+    fixture = leadingALargeChunk();
     String large = "x".repeat(1 << 20);
     for (int i = 0; i < 16; i++) {
-      bench.ask(append(random(i), 0, record(1, large)));
+      fixture.ask(append(random(i), 0, record(1, large)));
     }
-    bench.drain();
-    bench.advance(1_000).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(0, bench.drain().masterRequests.size());
-    bench.advance(1_100).timer(ChunkTimer.VOTE_CHECK);
-    bench.drain();
-    assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
+    fixture.drain();
+    fixture.advance(1_000).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(0, fixture.drain().masterRequests.size());
+    fixture.advance(1_100).timer(ChunkTimer.VOTE_CHECK);
+    fixture.drain();
+    assertEquals(SealReason.REPLICA_SILENT, lastSealRequest().reason());
   }
 
   @Test
-  void silenceBeyondTheBoundMeansSeal() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable().votes(SECOND);
-    bench.advance(150).timer(ChunkTimer.VOTE_CHECK);
-    assertTrue(bench.masterRequests.isEmpty());
-    bench.advance(100).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
+  void sealsWhenAVoteTimesOut() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable().votes(SECOND);
+    fixture.advance(150).timer(ChunkTimer.VOTE_CHECK);
+    assertTrue(fixture.masterRequests.isEmpty());
+    fixture.advance(100).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(SealReason.REPLICA_SILENT, lastSealRequest().reason());
   }
 
   @Test
-  void aSlowDiskOfThePrimaryIsNoSilence() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().votes(SECOND).votes(THIRD);
-    bench.advance(1_000).timer(ChunkTimer.VOTE_CHECK);
-    assertTrue(bench.masterRequests.isEmpty());
+  void theVoteTimeoutDoesNotApplyToTheLocalDisk() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().votes(SECOND).votes(THIRD);
+    fixture.advance(1_000).timer(ChunkTimer.VOTE_CHECK);
+    assertTrue(fixture.masterRequests.isEmpty());
   }
 
   @Test
-  void slowVotesMakeTheBoundLonger() {
+  void slowVotesExtendTheVoteTimeout() {
     for (int i = 1; i <= 10; i++) {
-      bench.ask(append(random(1), i - 1, record(i, "a")));
-      bench.drain().durable().advance(100).votes(SECOND).votes(THIRD);
+      fixture.ask(append(random(1), i - 1, record(i, "a")));
+      fixture.drain().durable().advance(100).votes(SECOND).votes(THIRD);
     }
-    bench.ask(append(random(1), 10, record(11, "a")));
-    bench.drain().durable().advance(1_000).timer(ChunkTimer.VOTE_CHECK);
-    assertTrue(bench.masterRequests.isEmpty());
-    bench.advance(1_100).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
+    fixture.ask(append(random(1), 10, record(11, "a")));
+    fixture.drain().durable().advance(1_000).timer(ChunkTimer.VOTE_CHECK);
+    assertTrue(fixture.masterRequests.isEmpty());
+    fixture.advance(1_100).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(SealReason.REPLICA_SILENT, lastSealRequest().reason());
   }
 
   @Test
   void afterAskingForTheSealNothingIsAdmitted() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable().failCallTo(SECOND);
-    Call late = bench.ask(append(random(2), 0, record(1, "x")));
-    bench.drain();
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable().failCallTo(SECOND);
+    Call late = fixture.ask(append(random(2), 0, record(1, "x")));
+    fixture.drain();
     late.unanswered();
-    assertTrue(bench.unit().isEmpty());
-    bench.masterReplies(new SealDecided(CHUNK, bench.core.view().prepared(), null));
+    assertTrue(fixture.unit().isEmpty());
+    fixture.masterReplies(new SealDecided(CHUNK, fixture.core.view().prepared(), null));
     assertEquals(Code.NOT_TAIL, late.refused());
-    bench.durable();
-    assertEquals(Code.NOT_TAIL, bench.ask(append(random(2), 0, record(1, "x"))).refused());
+    fixture.durable();
+    assertEquals(Code.NOT_TAIL, fixture.ask(append(random(2), 0, record(1, "x"))).refused());
   }
 
   @Test
-  void whoWaitsForASealThatTakesTooLongIsLetGo() {
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable().failCallTo(SECOND);
-    bench.timer(ChunkTimer.SEAL_TIMEOUT);
+  void refusesWaitingAppendsWhenTheSealTimesOut() {
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable().failCallTo(SECOND);
+    fixture.timer(ChunkTimer.SEAL_TIMEOUT);
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
   @Test
   void votesAlreadyCastStillCommitAfterTheSealWasAsked() {
-    Call first = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable().votes(SECOND);
-    Call second = bench.ask(append(random(1), 1, record(2, "de")));
-    bench.drain().durable();
-    bench.answers(SECOND, new Refused(Code.FENCED, 0, ""));
+    Call first = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain().durable().votes(SECOND);
+    Call second = fixture.ask(append(random(1), 1, record(2, "de")));
+    fixture.drain().durable();
+    fixture.answers(SECOND, new Refused(Code.FENCED, 0, ""));
     first.unanswered();
-    bench.votes(THIRD);
+    fixture.votes(THIRD);
     first.answered(Appended.class);
     second.unanswered();
   }
 
   @Test
   void aFencedPrimaryAdmitsNothingButStillCommits() {
-    Call first = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain();
-    Call fence = bench.ask(new Fence(CHUNK));
-    Call late = bench.ask(append(random(1), 1, record(2, "de")));
-    bench.drain().durable();
+    Call first = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain();
+    Call fence = fixture.ask(new Fence(CHUNK));
+    Call late = fixture.ask(append(random(1), 1, record(2, "de")));
+    fixture.drain().durable();
     assertEquals(2, fence.answered(Fenced.class).prepared().lsn());
     assertEquals(1, fence.answered(Fenced.class).committed());
     late.unanswered();
-    bench.votes(SECOND).votes(THIRD);
+    fixture.votes(SECOND).votes(THIRD);
     first.answered(Appended.class);
-    assertEquals(3, ((CommittedTo) bench.ask(new CommittedLength(CHUNK)).reply).length());
-    bench.ask(new Sealed(CHUNK, bench.core.view().prepared()));
+    assertEquals(3, ((CommittedTo) fixture.ask(new CommittedLength(CHUNK)).reply).length());
+    fixture.ask(new Sealed(CHUNK, fixture.core.view().prepared()));
     assertEquals(Code.NOT_TAIL, late.refused());
   }
 
   @Test
-  void whatWasNotSentWhenTheChunkWasFencedIsNeverSent() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    Call fence = bench.ask(new Fence(CHUNK));
-    bench.drain();
-    assertEquals(0, bench.preparesTo(SECOND));
-    bench.durable();
+  void aFenceDiscardsUnsentAppends() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    Call fence = fixture.ask(new Fence(CHUNK));
+    fixture.drain();
+    assertEquals(0, fixture.preparesTo(SECOND));
+    fixture.durable();
     assertEquals(1, fence.answered(Fenced.class).prepared().lsn());
   }
 
   @Test
   void aFullChunkIsSealedCleanlyWhereEverythingIsCommitted() {
-    Call fits = bench.ask(append(random(1), 0, record(1, "a".repeat(60))));
-    Call beyond = bench.ask(append(random(2), 0, record(1, "b".repeat(60))));
-    bench.drain().durable().votes(SECOND);
-    assertEquals(List.of(new ConfirmLeader(CHUNK)), bench.masterRequests);
-    aMasterLeads();
-    Call late = bench.ask(append(random(3), 0, record(1, "c")));
-    assertEquals(1, bench.masterRequests.size(), "nothing is sealed while votes are due");
-    bench.votes(THIRD);
+    Call fits = fixture.ask(append(random(1), 0, record(1, "a".repeat(60))));
+    Call beyond = fixture.ask(append(random(2), 0, record(1, "b".repeat(60))));
+    fixture.drain().durable().votes(SECOND);
+    assertEquals(List.of(new ConfirmLeader(CHUNK)), fixture.masterRequests);
+    confirmLeader();
+    Call late = fixture.ask(append(random(3), 0, record(1, "c")));
+    assertEquals(1, fixture.masterRequests.size(), "nothing is sealed while votes are due");
+    fixture.votes(THIRD);
     fits.answered(Appended.class);
     beyond.answered(Appended.class);
-    assertEquals(List.of(new Change.Fence(CHUNK, 2)), bench.unit());
-    bench.durable();
-    assertEquals(SealReason.CHUNK_FULL, lastAsked().reason());
-    assertTrue(lastAsked().wantTail());
+    assertEquals(List.of(new Change.Fence(CHUNK, 2)), fixture.unit());
+    fixture.durable();
+    assertEquals(SealReason.CHUNK_FULL, lastSealRequest().reason());
+    assertTrue(lastSealRequest().wantTail());
     Position at = cleanSeal().at();
     assertEquals(120, at.length());
     late.unanswered();
-    bench.masterReplies(new SealDecided(CHUNK, at, null));
+    fixture.masterReplies(new SealDecided(CHUNK, at, null));
     assertEquals(Code.NOT_TAIL, late.refused());
-    bench.durable();
-    assertTrue(bench.core.view().isSealed());
+    fixture.durable();
+    assertTrue(fixture.core.view().isSealed());
   }
 
   @Test
-  void aFullChunkGoesOnWhileNoMasterLeads() {
-    bench.advance(500);
+  void aFullChunkKeepsGrowingWhileNoMasterLeads() {
+    fixture.advance(500);
     for (int i = 1; i <= 6; i++) {
-      Call fits = bench.ask(append(random(1), i - 1, record(i, "a".repeat(60))));
-      bench.commitAll();
+      Call fits = fixture.ask(append(random(1), i - 1, record(i, "a".repeat(60))));
+      fixture.commitAll();
       fits.answered(Appended.class);
     }
-    assertEquals(List.of(new ConfirmLeader(CHUNK)), bench.masterRequests, "it asks once");
-    Call tooMuch = bench.ask(append(random(1), 6, record(7, "a".repeat(60))));
-    bench.drain().durable();
+    assertEquals(
+        List.of(new ConfirmLeader(CHUNK)),
+        fixture.masterRequests,
+        "the leader is confirmed only once");
+    Call tooMuch = fixture.ask(append(random(1), 6, record(7, "a".repeat(60))));
+    fixture.drain().durable();
     tooMuch.unanswered();
-    assertEquals(SealReason.CHUNK_FULL, lastAsked().reason());
+    assertEquals(SealReason.CHUNK_FULL, lastSealRequest().reason());
     assertEquals(360, cleanSeal().at().length());
     assertEquals(720, cleanSeal().bytesPerSecond());
   }
 
   @Test
-  void aChunkThatIsExactlyFullIsNotDueYet() {
-    bench.ask(append(random(1), 0, record(1, "a".repeat((int) CoreFixture.CAPACITY))));
-    bench.commitAll();
-    assertEquals(List.of(), bench.masterRequests);
+  void aChunkAtExactlyItsCapacityStaysOpen() {
+    fixture.ask(append(random(1), 0, record(1, "a".repeat((int) CoreFixture.CAPACITY))));
+    fixture.commitAll();
+    assertEquals(List.of(), fixture.masterRequests);
   }
 
-  private void aMasterLeads() {
-    bench.masterReplies(new MasterReply.LeaderConfirmed());
+  private void confirmLeader() {
+    fixture.masterReplies(new MasterReply.LeaderConfirmed());
   }
 
   private CleanSeal cleanSeal() {
-    assertNotNull(lastAsked().clean());
-    return lastAsked().clean();
+    assertNotNull(lastSealRequest().clean());
+    return lastSealRequest().clean();
   }
 
   @Test
-  void aRequestThatFillsTheChunkHearsOfWhatFitted() {
+  void aRequestThatFillsTheChunkReturnsTheRecordsThatFit() {
     Call all =
-        bench.ask(
+        fixture.ask(
             append(
                 random(1),
                 0,
@@ -805,65 +809,65 @@ class PrimaryTest {
                 record(3, "c".repeat(90)),
                 record(4, "d".repeat(90)),
                 record(5, "e".repeat(90))));
-    bench.commitAll();
-    bench.durable();
-    bench.masterReplies(new SealDecided(CHUNK, cleanSeal().at(), null));
-    Appended heard = all.answered(Appended.class);
-    assertEquals(4, heard.outcomes().size());
-    assertEquals(Code.NOT_TAIL, heard.rejection().code());
+    fixture.commitAll();
+    fixture.durable();
+    fixture.masterReplies(new SealDecided(CHUNK, cleanSeal().at(), null));
+    Appended reply = all.answered(Appended.class);
+    assertEquals(4, reply.outcomes().size());
+    assertEquals(Code.NOT_TAIL, reply.rejection().code());
   }
 
   @Test
-  void aFullChunkWhoseVotesDoNotComeIsSealedTheOrdinaryWay() {
-    bench.ask(append(random(1), 0, record(1, "a".repeat(60))));
-    bench.ask(append(random(2), 0, record(1, "b".repeat(60))));
-    bench.drain().durable();
-    aMasterLeads();
-    bench.votes(SECOND);
-    bench.failCallTo(THIRD);
-    assertEquals(SealReason.REPLICA_BROKEN, lastAsked().reason());
-    assertNull(lastAsked().clean());
+  void aFullChunkWithMissingVotesIsNotSealedCleanly() {
+    fixture.ask(append(random(1), 0, record(1, "a".repeat(60))));
+    fixture.ask(append(random(2), 0, record(1, "b".repeat(60))));
+    fixture.drain().durable();
+    confirmLeader();
+    fixture.votes(SECOND);
+    fixture.failCallTo(THIRD);
+    assertEquals(SealReason.REPLICA_BROKEN, lastSealRequest().reason());
+    assertNull(lastSealRequest().clean());
   }
 
   @Test
-  void anotherTailThatIsLedHereBeginsAtOnce() {
-    bench.ask(append(random(1), 0, record(1, "a")));
-    bench.drain().durable().failCallTo(SECOND);
+  void opensTheNextTailImmediatelyIfItLeadsIt() {
+    fixture.ask(append(random(1), 0, record(1, "a")));
+    fixture.drain().durable().failCallTo(SECOND);
     ChunkDescription next =
         new ChunkDescription(
             new ChunkId(6), CoreFixture.FILE, 1_001, 100, List.of(CoreFixture.at(HERE)), null);
     Effects effects = new Effects();
-    bench.core.onMaster(
+    fixture.core.onMaster(
         MasterQuery.SEAL,
-        new SealDecided(CHUNK, bench.core.view().prepared(), new ChunkInfo(next, null)),
-        bench.now,
+        new SealDecided(CHUNK, fixture.core.view().prepared(), new ChunkInfo(next, null)),
+        fixture.now,
         effects);
     assertTrue(effects.take().contains(new Effect.OpenLocally(next)));
   }
 
   @Test
-  void aDiskWithoutRoomIsAReplicaThatIsBroken() {
-    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain();
-    bench.full();
-    assertEquals(SealReason.REPLICA_BROKEN, lastAsked().reason());
-    assertEquals(List.of(new Change.Fence(CHUNK, 1)), bench.unit());
-    bench.durable().votes(SECOND).votes(THIRD);
+  void aFullDiskCountsAsABrokenReplica() {
+    Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain();
+    fixture.full();
+    assertEquals(SealReason.REPLICA_BROKEN, lastSealRequest().reason());
+    assertEquals(List.of(new Change.Fence(CHUNK, 1)), fixture.unit());
+    fixture.durable().votes(SECOND).votes(THIRD);
     append.unanswered();
-    bench.masterReplies(new SealDecided(CHUNK, bench.core.view().prepared(), null));
+    fixture.masterReplies(new SealDecided(CHUNK, fixture.core.view().prepared(), null));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
-  // What the next chunk inherits.
+  // Passing the writer table to the next chunk.
 
   @Test
-  void theTableOfAChunkThatEndedCleanlyIsAtHand() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.commitAll();
-    Position at = bench.core.view().prepared();
-    Call fetch = bench.ask(new FetchWriters(CHUNK, at));
+  void servesTheWriterTableFromMemoryAfterACleanEnd() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.commitAll();
+    Position at = fixture.core.view().prepared();
+    Call fetch = fixture.ask(new FetchWriters(CHUNK, at));
     fetch.unanswered();
-    bench.drain().durable();
+    fixture.drain().durable();
     WriterTable table = fetch.answered(ChunkReply.Writers.class).table();
     assertEquals(1, table.rows().size());
     assertEquals(1, table.rows().get(0).lastSequence());
@@ -871,40 +875,40 @@ class PrimaryTest {
   }
 
   @Test
-  void aTableThatHoldsMoreThanWasSealedIsNotGiven() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.commitAll();
-    Position at = bench.core.view().prepared();
-    bench.ask(append(random(2), 0, record(1, "never committed")));
-    bench.drain().durable();
-    Call fetch = bench.ask(new FetchWriters(CHUNK, at));
-    bench.drain().durable();
-    // It is folded from the store instead, which the bench does not do.
+  void doesNotServeATableWithRecordsBeyondTheSeal() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.commitAll();
+    Position at = fixture.core.view().prepared();
+    fixture.ask(append(random(2), 0, record(1, "never committed")));
+    fixture.drain().durable();
+    Call fetch = fixture.ask(new FetchWriters(CHUNK, at));
+    fixture.drain().durable();
+    // The table is rebuilt from the store instead, which the fixture does not do.
     fetch.unanswered();
   }
 
   @Test
-  void theTableIsKeptForAWhileOnly() {
-    Position at = bench.core.view().prepared();
-    bench.ask(new Sealed(CHUNK, at));
-    bench.drain().durable();
-    assertTrue(!bench.core.isEvictable());
-    bench.timer(ChunkTimer.RETIRE);
-    assertTrue(bench.core.isEvictable());
+  void releasesTheTableWhenTheChunkRetires() {
+    Position at = fixture.core.view().prepared();
+    fixture.ask(new Sealed(CHUNK, at));
+    fixture.drain().durable();
+    assertTrue(!fixture.core.isEvictable());
+    fixture.timer(ChunkTimer.RETIRE);
+    assertTrue(fixture.core.isEvictable());
   }
 
   @Test
-  void aRestartedPrimaryDoesNotSayHowLongTheFileIs() {
-    bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.commitAll();
-    Position at = bench.core.view().prepared();
-    bench.restartWith(
+  void aRestartedPrimaryRefusesLengthQueriesAndAppends() {
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.commitAll();
+    Position at = fixture.core.view().prepared();
+    fixture.restartWith(
         new StoredChunk(
             new StoredReplica(
                 CHUNK, StoredReplica.Phase.OPEN, chunkLedBy(HERE, SECOND, THIRD), at, at.lsn()),
             at,
             List.of()));
-    assertEquals(Code.NOT_TAIL, bench.ask(new CommittedLength(CHUNK)).refused());
-    assertEquals(Code.NOT_TAIL, bench.ask(append(random(1), 1, record(2, "a"))).refused());
+    assertEquals(Code.NOT_TAIL, fixture.ask(new CommittedLength(CHUNK)).refused());
+    assertEquals(Code.NOT_TAIL, fixture.ask(append(random(1), 1, record(2, "a"))).refused());
   }
 }

@@ -38,13 +38,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A replica that another server leads: sections 1, 2 and 4 of the protocol from its side. */
+/** Tests how a replica that is not the primary handles prepares, fences and seals. */
 class ReplicaTest {
   private static final FirstBatch FIRST =
       new FirstBatch(chunkLedBy(SECOND, HERE, THIRD), WriterTable.EMPTY);
   private static final Position AFTER_FIRST = FIRST.after(Position.ZERO);
 
-  private final CoreFixture bench = new CoreFixture();
+  private final CoreFixture fixture = new CoreFixture();
 
   private static Batch batch(Position before, long sequence, String text) {
     Slice bytes = Slice.of(text.getBytes(StandardCharsets.UTF_8));
@@ -64,320 +64,321 @@ class ReplicaTest {
         crc32c);
   }
 
-  /** Batch 0 and two batches of 3 bytes each are stored. */
-  private Position opened() {
-    bench.ask(prepare(Position.ZERO, FIRST, 0));
-    bench.durable();
-    Position one = next(AFTER_FIRST, 1, 0);
-    return next(one, 2, 1);
+  /** Stores batch 0 and two batches of 3 bytes each, and returns the position after them. */
+  private Position openWithTwoBatches() {
+    fixture.ask(prepare(Position.ZERO, FIRST, 0));
+    fixture.durable();
+    Position one = storeBatch(AFTER_FIRST, 1, 0);
+    return storeBatch(one, 2, 1);
   }
 
-  private Position next(Position before, long sequence, long committed) {
+  private Position storeBatch(Position before, long sequence, long committed) {
     Prepare prepare = prepare(before, batch(before, sequence, "abc"), committed);
-    Call asking = bench.ask(prepare);
-    bench.durable();
-    assertEquals(new Vote(prepare.after()), asking.reply);
+    Call call = fixture.ask(prepare);
+    fixture.durable();
+    assertEquals(new Vote(prepare.after()), call.reply);
     return prepare.after();
   }
 
   @Test
   void votesOnlyOnceTheBatchIsDurable() {
-    Call asking = bench.ask(prepare(Position.ZERO, FIRST, 0));
-    bench.drain();
-    asking.unanswered();
-    assertEquals(List.of(new Change.Create(FIRST, AFTER_FIRST)), bench.unit());
-    bench.durable();
-    assertEquals(AFTER_FIRST, asking.answered(Vote.class).prepared());
+    Call call = fixture.ask(prepare(Position.ZERO, FIRST, 0));
+    fixture.drain();
+    call.unanswered();
+    assertEquals(List.of(new Change.Create(FIRST, AFTER_FIRST)), fixture.unit());
+    fixture.durable();
+    assertEquals(AFTER_FIRST, call.answered(Vote.class).prepared());
   }
 
   @Test
   void servesNothingThatIsNotDurable() {
-    Position at = opened();
-    bench.ask(prepare(at, batch(at, 3, "abc"), 2));
-    assertEquals(at, bench.core.view().prepared());
-    bench.durable();
-    assertEquals(4, bench.core.view().prepared().lsn());
+    Position at = openWithTwoBatches();
+    fixture.ask(prepare(at, batch(at, 3, "abc"), 2));
+    assertEquals(at, fixture.core.view().prepared());
+    fixture.durable();
+    assertEquals(4, fixture.core.view().prepared().lsn());
   }
 
   @Test
-  void takesAPrepareOnlyWhereItStands() {
-    Position at = opened();
-    Prepare again = prepare(AFTER_FIRST, batch(AFTER_FIRST, 1, "abc"), 0);
-    Call repeated = bench.ask(again);
+  void acceptsAPrepareOnlyAtItsNextLsn() {
+    Position at = openWithTwoBatches();
+    Prepare duplicate = prepare(AFTER_FIRST, batch(AFTER_FIRST, 1, "abc"), 0);
+    Call repeated = fixture.ask(duplicate);
     assertEquals(Code.UNEXPECTED_LSN, repeated.refused());
     assertEquals(3, repeated.answered(ChunkReply.Refused.class).detail());
     Position ahead = new Position(at.lsn() + 1, at.length(), at.digest());
     assertEquals(
-        Code.UNEXPECTED_LSN, bench.ask(prepare(ahead, batch(ahead, 3, "abc"), 0)).refused());
-    assertTrue(bench.unit().isEmpty());
+        Code.UNEXPECTED_LSN, fixture.ask(prepare(ahead, batch(ahead, 3, "abc"), 0)).refused());
+    assertTrue(fixture.unit().isEmpty());
   }
 
   @Test
   void refusesAPrepareThatFollowsOtherData() {
-    Position at = opened();
+    Position at = openWithTwoBatches();
     Position otherDigest = new Position(at.lsn(), at.length(), at.digest().with(1));
     assertEquals(
-        Code.DIVERGED, bench.ask(prepare(otherDigest, batch(otherDigest, 3, "abc"), 0)).refused());
+        Code.DIVERGED,
+        fixture.ask(prepare(otherDigest, batch(otherDigest, 3, "abc"), 0)).refused());
   }
 
   @Test
-  void refusesAPrepareWhoseClaimDoesNotFollowFromItsContent() {
-    Position at = opened();
+  void refusesAPrepareWhoseEndPositionDoesNotMatchItsContent() {
+    Position at = openWithTwoBatches();
     Batch batch = batch(at, 3, "abc");
     Position claimed = new Position(at.lsn() + 1, at.length() + 3, Digest.NONE);
-    assertEquals(Code.INVALID, bench.ask(new Prepare(CHUNK, at, batch, claimed, 0)).refused());
+    assertEquals(Code.INVALID, fixture.ask(new Prepare(CHUNK, at, batch, claimed, 0)).refused());
   }
 
   @Test
   void refusesBytesThatDoNotMatchTheirChecksum() {
-    Position at = opened();
+    Position at = openWithTwoBatches();
     Slice bytes = Slice.of(new byte[] {1, 2, 3});
     Batch damaged = new Batch(List.of(record(at, 3, bytes, bytes.crc32c() + 1)), bytes);
-    assertEquals(Code.INVALID, bench.ask(prepare(at, damaged, 0)).refused());
-    assertTrue(bench.unit().isEmpty());
+    assertEquals(Code.INVALID, fixture.ask(prepare(at, damaged, 0)).refused());
+    assertTrue(fixture.unit().isEmpty());
   }
 
   @Test
-  void refusesRecordsThatDoNotCoverThePayloadOrLieElsewhere() {
-    Position at = opened();
+  void refusesRecordsWithWrongLengthsOrOffsets() {
+    Position at = openWithTwoBatches();
     Slice bytes = Slice.of(new byte[] {1, 2, 3});
     Slice two = bytes.slice(0, 2);
     Batch shorter = new Batch(List.of(record(at, 3, two, two.crc32c())), bytes);
-    assertEquals(Code.INVALID, bench.ask(prepare(at, shorter, 0)).refused());
+    assertEquals(Code.INVALID, fixture.ask(prepare(at, shorter, 0)).refused());
     Batch empty = new Batch(List.of(), Slice.EMPTY);
-    assertEquals(Code.INVALID, bench.ask(prepare(at, empty, 0)).refused());
+    assertEquals(Code.INVALID, fixture.ask(prepare(at, empty, 0)).refused());
     Batch elsewhere = new Batch(List.of(record(AFTER_FIRST, 3, bytes, bytes.crc32c())), bytes);
-    assertEquals(Code.INVALID, bench.ask(prepare(at, elsewhere, 0)).refused());
+    assertEquals(Code.INVALID, fixture.ask(prepare(at, elsewhere, 0)).refused());
   }
 
   @Test
   void beginsOnlyWithBatchZero() {
     assertEquals(
         Code.INVALID,
-        bench.ask(prepare(Position.ZERO, batch(Position.ZERO, 1, "abc"), 0)).refused());
+        fixture.ask(prepare(Position.ZERO, batch(Position.ZERO, 1, "abc"), 0)).refused());
   }
 
   @Test
-  void beginsOnce() {
-    bench.ask(prepare(Position.ZERO, FIRST, 0));
-    bench.durable();
-    assertEquals(Code.UNEXPECTED_LSN, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
+  void acceptsBatchZeroOnlyOnce() {
+    fixture.ask(prepare(Position.ZERO, FIRST, 0));
+    fixture.durable();
+    assertEquals(Code.UNEXPECTED_LSN, fixture.ask(prepare(Position.ZERO, FIRST, 0)).refused());
     assertEquals(
         Code.INVALID,
-        bench.ask(new Prepare(CHUNK, AFTER_FIRST, FIRST, AFTER_FIRST, 0)).refused(),
-        "a batch 0 that claims to belong behind the first one");
-    assertTrue(bench.unit().isEmpty());
+        fixture.ask(new Prepare(CHUNK, AFTER_FIRST, FIRST, AFTER_FIRST, 0)).refused(),
+        "a second batch 0 that claims to follow the first");
+    assertTrue(fixture.unit().isEmpty());
   }
 
   @Test
-  void takesNoPrepareBeforeItsStartIsRegisteredButIsFenced() {
-    bench.context.registered = false;
-    assertEquals(Code.NOT_REGISTERED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
-    Call fence = bench.ask(new Fence(CHUNK));
-    bench.durable();
+  void acceptsFencesButNoPreparesBeforeRegistration() {
+    fixture.context.registered = false;
+    assertEquals(Code.NOT_REGISTERED, fixture.ask(prepare(Position.ZERO, FIRST, 0)).refused());
+    Call fence = fixture.ask(new Fence(CHUNK));
+    fixture.durable();
     assertEquals(Position.ZERO, fence.answered(Fenced.class).prepared());
   }
 
   @Test
-  void createsNothingForAnEarlierStartOfThisServer() {
-    bench.context.generation = new Generation(2);
-    assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
+  void createsNothingForAnEarlierGeneration() {
+    fixture.context.generation = new Generation(2);
+    assertEquals(Code.FENCED, fixture.ask(prepare(Position.ZERO, FIRST, 0)).refused());
   }
 
   @Test
   void createsNothingBelowTheFloor() {
-    bench.context.floor = CHUNK.value() + 1;
-    assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
-    assertTrue(bench.unit().isEmpty());
+    fixture.context.floor = CHUNK.value() + 1;
+    assertEquals(Code.FENCED, fixture.ask(prepare(Position.ZERO, FIRST, 0)).refused());
+    assertTrue(fixture.unit().isEmpty());
   }
 
   @Test
-  void createsNothingThatItIsNoReplicaOf() {
+  void refusesAChunkAssignedToOtherServers() {
     FirstBatch others = new FirstBatch(chunkLedBy(SECOND, THIRD), WriterTable.EMPTY);
-    assertEquals(Code.INVALID, bench.ask(prepare(Position.ZERO, others, 0)).refused());
+    assertEquals(Code.INVALID, fixture.ask(prepare(Position.ZERO, others, 0)).refused());
   }
 
   @Test
   void aFenceOfAnUnknownChunkIsStoredAndKeepsBatchZeroOut() {
-    Call fence = bench.ask(new Fence(CHUNK));
+    Call fence = fixture.ask(new Fence(CHUNK));
     fence.unanswered();
-    assertEquals(List.of(new Change.Fence(CHUNK, 0)), bench.unit());
-    assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
-    bench.durable();
+    assertEquals(List.of(new Change.Fence(CHUNK, 0)), fixture.unit());
+    assertEquals(Code.FENCED, fixture.ask(prepare(Position.ZERO, FIRST, 0)).refused());
+    fixture.durable();
     Fenced answer = fence.answered(Fenced.class);
     assertEquals(Position.ZERO, answer.prepared());
     assertEquals(HERE, answer.store());
   }
 
   @Test
-  void aFenceBelowTheFloorNeedsNoTrace() {
-    bench.context.floor = CHUNK.value() + 1;
-    assertEquals(Position.ZERO, bench.ask(new Fence(CHUNK)).answered(Fenced.class).prepared());
-    assertTrue(bench.unit().isEmpty());
+  void aFenceBelowTheFloorIsNotStored() {
+    fixture.context.floor = CHUNK.value() + 1;
+    assertEquals(Position.ZERO, fixture.ask(new Fence(CHUNK)).answered(Fenced.class).prepared());
+    assertTrue(fixture.unit().isEmpty());
   }
 
   @Test
-  void aFenceTellsWhereTheReplicaStandsWithAllThatWasTakenBefore() {
-    Position at = opened();
+  void aFenceReportsAPositionThatIncludesPendingPrepares() {
+    Position at = openWithTwoBatches();
     Prepare last = prepare(at, batch(at, 3, "abc"), 2);
-    bench.ask(last);
-    Call fence = bench.ask(new Fence(CHUNK));
-    Call behind = bench.ask(prepare(last.after(), batch(last.after(), 4, "abc"), 2));
-    assertEquals(Code.FENCED, behind.refused());
-    bench.durable();
+    fixture.ask(last);
+    Call fence = fixture.ask(new Fence(CHUNK));
+    Call afterFence = fixture.ask(prepare(last.after(), batch(last.after(), 4, "abc"), 2));
+    assertEquals(Code.FENCED, afterFence.refused());
+    fixture.durable();
     assertEquals(last.after(), fence.answered(Fenced.class).prepared());
     assertEquals(2, fence.answered(Fenced.class).committed());
   }
 
   @Test
   void aSecondFenceInTheSameUnitWaitsForTheFirst() {
-    opened();
-    bench.ask(new Fence(CHUNK));
-    Call second = bench.ask(new Fence(CHUNK));
+    openWithTwoBatches();
+    fixture.ask(new Fence(CHUNK));
+    Call second = fixture.ask(new Fence(CHUNK));
     second.unanswered();
-    bench.durable();
+    fixture.durable();
     assertEquals(3, second.answered(Fenced.class).prepared().lsn());
-    assertEquals(1, bench.stored.stream().filter(Change.Fence.class::isInstance).count());
+    assertEquals(1, fixture.stored.stream().filter(Change.Fence.class::isInstance).count());
   }
 
   @Test
-  void aFencedReplicaStillHearsWhatIsCommitted() {
-    opened();
-    bench.ask(new Fence(CHUNK));
-    bench.durable();
-    bench.ask(new CommitNotice(CHUNK, 3)).answered(ChunkReply.Done.class);
-    assertEquals(3, bench.core.view().committed());
-    assertEquals(6, bench.core.view().committedLength());
+  void aFencedReplicaStillAcceptsCommitNotices() {
+    openWithTwoBatches();
+    fixture.ask(new Fence(CHUNK));
+    fixture.durable();
+    fixture.ask(new CommitNotice(CHUNK, 3)).answered(ChunkReply.Done.class);
+    assertEquals(3, fixture.core.view().committed());
+    assertEquals(6, fixture.core.view().committedLength());
   }
 
   @Test
-  void nothingIsCommittedThatItHasNotVotedFor() {
-    opened();
-    assertEquals(Code.INVALID, bench.ask(new CommitNotice(CHUNK, 4)).refused());
-    assertEquals(1, bench.core.view().committed());
+  void refusesACommitNoticeBeyondItsVotes() {
+    openWithTwoBatches();
+    assertEquals(Code.INVALID, fixture.ask(new CommitNotice(CHUNK, 4)).refused());
+    assertEquals(1, fixture.core.view().committed());
   }
 
   @Test
   void theCommittedLsnIsStoredWithEachBatch() {
-    opened();
+    openWithTwoBatches();
     Change.Append last =
-        assertInstanceOf(Change.Append.class, bench.stored.get(bench.stored.size() - 1));
+        assertInstanceOf(Change.Append.class, fixture.stored.get(fixture.stored.size() - 1));
     assertEquals(1, last.committed());
   }
 
   @Test
-  void aSealCutsWhatLiesAboveIt() {
-    opened();
-    Position at = ((Change.Append) bench.stored.get(1)).after();
-    Call sealed = bench.ask(new Sealed(CHUNK, at));
+  void aSealTruncatesLaterBatches() {
+    openWithTwoBatches();
+    Position at = ((Change.Append) fixture.stored.get(1)).after();
+    Call sealed = fixture.ask(new Sealed(CHUNK, at));
     sealed.unanswered();
-    assertEquals(List.of(new Change.Seal(CHUNK, at)), bench.unit());
-    bench.durable();
+    assertEquals(List.of(new Change.Seal(CHUNK, at)), fixture.unit());
+    fixture.durable();
     sealed.answered(ChunkReply.Done.class);
-    assertTrue(bench.core.view().isSealed());
-    assertEquals(at.length(), bench.core.view().servable(100));
+    assertTrue(fixture.core.view().isSealed());
+    assertEquals(at.length(), fixture.core.view().servable(100));
   }
 
   @Test
-  void sealingTwiceIsTheSameAndSealedIsFinal() {
-    Position at = opened();
-    bench.ask(new Sealed(CHUNK, at));
-    bench.durable();
-    bench.ask(new Sealed(CHUNK, at)).answered(ChunkReply.Done.class);
-    assertTrue(bench.unit().isEmpty());
-    Fenced fenced = bench.ask(new Fence(CHUNK)).answered(Fenced.class);
+  void aSealIsIdempotentAndFinal() {
+    Position at = openWithTwoBatches();
+    fixture.ask(new Sealed(CHUNK, at));
+    fixture.durable();
+    fixture.ask(new Sealed(CHUNK, at)).answered(ChunkReply.Done.class);
+    assertTrue(fixture.unit().isEmpty());
+    Fenced fenced = fixture.ask(new Fence(CHUNK)).answered(Fenced.class);
     assertTrue(fenced.sealed());
     assertEquals(at, fenced.prepared());
-    assertEquals(Code.FENCED, bench.ask(prepare(at, batch(at, 3, "abc"), 0)).refused());
+    assertEquals(Code.FENCED, fixture.ask(prepare(at, batch(at, 3, "abc"), 0)).refused());
   }
 
   @Test
-  void aReplicaThatIsShorterThanTheSealIsInvalidAndTakesNothingMore() {
-    Position at = opened();
+  void aReplicaShorterThanTheSealIsInvalidAndRefusesPrepares() {
+    Position at = openWithTwoBatches();
     Position beyond = new Position(at.lsn() + 1, at.length() + 3, at.digest().with(4));
-    Call sealed = bench.ask(new Sealed(CHUNK, beyond));
-    bench.durable();
+    Call sealed = fixture.ask(new Sealed(CHUNK, beyond));
+    fixture.durable();
     assertEquals(Code.DIVERGED, sealed.refused());
-    assertTrue(bench.core.view().diverged());
-    assertEquals(Code.FENCED, bench.ask(prepare(at, batch(at, 3, "abc"), 0)).refused());
+    assertTrue(fixture.core.view().diverged());
+    assertEquals(Code.FENCED, fixture.ask(prepare(at, batch(at, 3, "abc"), 0)).refused());
   }
 
   @Test
   void aReplicaWithOtherDataAtTheSealIsInvalid() {
-    Position at = opened();
+    Position at = openWithTwoBatches();
     Position other = new Position(at.lsn(), at.length(), at.digest().with(4));
-    Call sealed = bench.ask(new Sealed(CHUNK, other));
-    bench.durable();
+    Call sealed = fixture.ask(new Sealed(CHUNK, other));
+    fixture.durable();
     assertEquals(Code.DIVERGED, sealed.refused());
-    assertFalse(bench.core.view().isSealed());
+    assertFalse(fixture.core.view().isSealed());
   }
 
   @Test
   void aChunkThatNeverArrivedIsSealedAtZero() {
-    Call sealed = bench.ask(new Sealed(CHUNK, Position.ZERO));
-    bench.durable();
+    Call sealed = fixture.ask(new Sealed(CHUNK, Position.ZERO));
+    fixture.durable();
     sealed.answered(ChunkReply.Done.class);
-    assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
+    assertEquals(Code.FENCED, fixture.ask(prepare(Position.ZERO, FIRST, 0)).refused());
   }
 
   @Test
-  void aRestartFencesWhatWasOpen() {
-    Position at = opened();
-    bench.restartWith(
+  void aRestartFencesAnOpenReplica() {
+    Position at = openWithTwoBatches();
+    fixture.restartWith(
         new StoredChunk(
             new StoredReplica(CHUNK, StoredReplica.Phase.OPEN, FIRST.chunk(), at, at.lsn()),
             at,
             List.of()));
-    assertEquals(ChunkReply.ReplicaState.FENCED, bench.core.view().state());
-    assertEquals(Code.FENCED, bench.ask(prepare(at, batch(at, 3, "abc"), 0)).refused());
-    Fenced fenced = bench.ask(new Fence(CHUNK)).answered(Fenced.class);
+    assertEquals(ChunkReply.ReplicaState.FENCED, fixture.core.view().state());
+    assertEquals(Code.FENCED, fixture.ask(prepare(at, batch(at, 3, "abc"), 0)).refused());
+    Fenced fenced = fixture.ask(new Fence(CHUNK)).answered(Fenced.class);
     assertEquals(at, fenced.prepared());
     assertEquals(2, fenced.generation().value());
   }
 
   @Test
   void afterARestartASealIsCheckedAgainstWhatIsStored() {
-    Position at = opened();
-    Position one = ((Change.Append) bench.stored.get(1)).after();
-    bench.restartWith(
+    Position at = openWithTwoBatches();
+    Position one = ((Change.Append) fixture.stored.get(1)).after();
+    fixture.restartWith(
         new StoredChunk(
             new StoredReplica(CHUNK, StoredReplica.Phase.OPEN, FIRST.chunk(), at, 1),
             AFTER_FIRST,
             List.of(one, at)));
-    bench.ask(new Sealed(CHUNK, one));
-    assertEquals(List.of(new Change.Seal(CHUNK, one)), bench.unit());
+    fixture.ask(new Sealed(CHUNK, one));
+    assertEquals(List.of(new Change.Seal(CHUNK, one)), fixture.unit());
   }
 
   @Test
-  void withoutRoomThePrepareIsRefusedAndTheReplicaFencesItself() {
-    Position at = opened();
-    Call prepared = bench.ask(prepare(at, batch(at, 3, "abc"), 1));
-    Call fence = bench.ask(new Fence(CHUNK));
-    bench.full();
+  void aFullDiskRefusesThePrepareAndFencesTheReplica() {
+    Position at = openWithTwoBatches();
+    Call prepared = fixture.ask(prepare(at, batch(at, 3, "abc"), 1));
+    Call fence = fixture.ask(new Fence(CHUNK));
+    fixture.full();
     assertEquals(Code.DISK_FULL, prepared.refused());
     fence.unanswered();
-    assertEquals(List.of(new Change.Fence(CHUNK, 1)), bench.unit());
-    bench.durable();
+    assertEquals(List.of(new Change.Fence(CHUNK, 1)), fixture.unit());
+    fixture.durable();
     assertEquals(at, fence.answered(Fenced.class).prepared());
-    assertEquals(Code.FENCED, bench.ask(prepare(at, batch(at, 3, "abc"), 1)).refused());
+    assertEquals(Code.FENCED, fixture.ask(prepare(at, batch(at, 3, "abc"), 1)).refused());
   }
 
   @Test
-  void withoutRoomForBatchZeroThereIsNothing() {
-    Call prepared = bench.ask(prepare(Position.ZERO, FIRST, 0));
-    bench.full();
+  void aFullDiskAtBatchZeroLeavesNoReplica() {
+    Call prepared = fixture.ask(prepare(Position.ZERO, FIRST, 0));
+    fixture.full();
     assertEquals(Code.DISK_FULL, prepared.refused());
-    assertEquals(ChunkReply.ReplicaState.ABSENT, bench.core.view().state());
+    assertEquals(ChunkReply.ReplicaState.ABSENT, fixture.core.view().state());
   }
 
   @Test
-  void withoutRoomASealIsJudgedByWhatIsDurable() {
-    Position at = opened();
+  void onAFullDiskASealIsCheckedAgainstDurableState() {
+    Position at = openWithTwoBatches();
     Prepare lost = prepare(at, batch(at, 3, "abc"), 1);
-    bench.ask(lost);
-    Call sealed = bench.ask(new Sealed(CHUNK, lost.after()));
-    bench.full();
-    bench.durable();
+    fixture.ask(lost);
+    Call sealed = fixture.ask(new Sealed(CHUNK, lost.after()));
+    fixture.full();
+    fixture.durable();
     assertEquals(Code.DIVERGED, sealed.refused());
   }
 }

@@ -42,126 +42,129 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Section 3 of the protocol, "Forgetting is explicit". */
+/** Tests how a primary evicts closed and idle writers from the writer table. */
 class WriterExpiryTest {
   private static final WriterId NAMED = WriterId.named("ingest-7");
   private static final long MINUTE_MILLIS = 60_000;
   private static final long HOUR_MILLIS = 60 * MINUTE_MILLIS;
   private static final long WEEK_MILLIS = 7 * 24 * HOUR_MILLIS;
 
-  private CoreFixture bench = CoreFixture.leading();
-  private int strangers = 1_000;
+  private CoreFixture fixture = CoreFixture.leading();
+  private int nextWriter = 1_000;
 
   private Call ask(ChunkRequest request) {
-    Call asking = bench.ask(request);
-    bench.commitAll();
-    return asking;
+    Call call = fixture.ask(request);
+    fixture.commitAll();
+    return call;
   }
 
-  /** Whoever asks anything makes the primary look. */
-  private List<WriterId> forgottenWhenAStrangerAppends() {
-    int before = bench.stored.size();
-    ask(append(random(strangers++), 0, record(1, "x"))).answered(Appended.class);
-    List<WriterId> forgotten = new ArrayList<>();
-    for (Change each : bench.stored.subList(before, bench.stored.size())) {
+  /**
+   * Appends as a new writer, which makes the primary check for expired writers. Returns those that
+   * it evicted.
+   */
+  private List<WriterId> evictedByNextAppend() {
+    int before = fixture.stored.size();
+    ask(append(random(nextWriter++), 0, record(1, "x"))).answered(Appended.class);
+    List<WriterId> evicted = new ArrayList<>();
+    for (Change each : fixture.stored.subList(before, fixture.stored.size())) {
       if (each instanceof Change.Append appended) {
         appended.batch().records().stream()
             .filter(one -> one.kind() == RecordKind.EVICT_WRITER)
-            .forEach(one -> forgotten.add(one.writer()));
+            .forEach(one -> evicted.add(one.writer()));
       }
     }
-    return forgotten;
+    return evicted;
   }
 
   @Test
-  void oneThatClosedIsForgottenAnHourLaterAndNotBefore() {
+  void evictsAClosedWriterAfterAnHour() {
     ask(append(random(1), 0, record(1, "a")));
     ask(new CloseWriter(CHUNK, random(1), new WriterEpoch(0)));
-    bench.advance(HOUR_MILLIS - 1);
-    assertEquals(List.of(), forgottenWhenAStrangerAppends());
-    bench.advance(MINUTE_MILLIS);
-    assertEquals(List.of(random(1)), forgottenWhenAStrangerAppends());
+    fixture.advance(HOUR_MILLIS - 1);
+    assertEquals(List.of(), evictedByNextAppend());
+    fixture.advance(MINUTE_MILLIS);
+    assertEquals(List.of(random(1)), evictedByNextAppend());
   }
 
   @Test
-  void oneThatIsForgottenIsToldSoAndNeverTakenForANewOne() {
+  void anEvictedWriterIsRefusedAsExpired() {
     ask(append(random(1), 0, record(1, "a")));
-    bench.advance(WEEK_MILLIS);
+    fixture.advance(WEEK_MILLIS);
     assertEquals(Code.WRITER_EXPIRED, ask(append(random(1), 1, record(2, "b"))).refused());
   }
 
   @Test
-  void whatWasOnlyAskedForAndNotCommittedIsNotTold() {
+  void reportsAnEvictionOnlyAfterItsCommit() {
     ask(append(random(1), 0, record(1, "a")));
-    bench.advance(WEEK_MILLIS);
-    Call asking = bench.ask(append(random(1), 1, record(2, "b")));
-    asking.unanswered();
-    bench.commitAll();
-    assertEquals(Code.WRITER_EXPIRED, asking.refused());
+    fixture.advance(WEEK_MILLIS);
+    Call call = fixture.ask(append(random(1), 1, record(2, "b")));
+    call.unanswered();
+    fixture.commitAll();
+    assertEquals(Code.WRITER_EXPIRED, call.refused());
   }
 
   @Test
-  void everyRecordBeginsTheAgeAnew() {
+  void everyRecordResetsTheIdleTime() {
     ask(append(random(1), 0, record(1, "a")));
-    bench.advance(WEEK_MILLIS - 1);
+    fixture.advance(WEEK_MILLIS - 1);
     ask(append(random(1), 1, record(2, "b"))).answered(Appended.class);
-    bench.advance(WEEK_MILLIS - 1);
+    fixture.advance(WEEK_MILLIS - 1);
     ask(append(random(1), 2, record(3, "c"))).answered(Appended.class);
   }
 
   @Test
-  void namedWritersAreNeverForgotten() {
+  void namedWritersAreNeverEvicted() {
     ask(new OpenWriter(CHUNK, NAMED, 5, new WriterEpoch(0))).answered(WriterOpened.class);
-    bench.advance(100 * WEEK_MILLIS);
-    assertEquals(List.of(), forgottenWhenAStrangerAppends());
+    fixture.advance(100 * WEEK_MILLIS);
+    assertEquals(List.of(), evictedByNextAppend());
     ask(append(NAMED, 1, 0, record(1, "a"))).answered(Appended.class);
   }
 
   @Test
-  void agesComeWithTheTable() {
+  void idleTimesAreInheritedWithTheTable() {
     inherit(List.of(closed(1, HOUR_MILLIS - MINUTE_MILLIS), closed(2, 0)));
-    assertEquals(List.of(), forgottenWhenAStrangerAppends());
-    bench.advance(MINUTE_MILLIS);
-    assertEquals(List.of(random(1)), forgottenWhenAStrangerAppends());
+    assertEquals(List.of(), evictedByNextAppend());
+    fixture.advance(MINUTE_MILLIS);
+    assertEquals(List.of(random(1)), evictedByNextAppend());
   }
 
   @Test
-  void aFullTableHasRoomAgainWhenSomeAreForgotten() {
+  void evictionMakesRoomInAFullTable() {
     List<WriterRow> rows = new ArrayList<>();
     for (int i = 1; i <= Limits.WRITERS_PER_FILE_MAX; i++) {
       rows.add(closed(i, HOUR_MILLIS - MINUTE_MILLIS));
     }
     inherit(rows);
-    WriterId stranger = random(Limits.WRITERS_PER_FILE_MAX + 1);
-    assertEquals(Code.TOO_MANY_WRITERS, ask(append(stranger, 0, record(1, "x"))).refused());
-    bench.advance(MINUTE_MILLIS);
-    ask(append(stranger, 0, record(1, "x"))).answered(Appended.class);
-    WriterPage page = ask(new ListWriters(CHUNK, stranger, 1)).answered(WriterPage.class);
-    assertEquals(stranger, page.rows().get(0).writer());
+    WriterId newWriter = random(Limits.WRITERS_PER_FILE_MAX + 1);
+    assertEquals(Code.TOO_MANY_WRITERS, ask(append(newWriter, 0, record(1, "x"))).refused());
+    fixture.advance(MINUTE_MILLIS);
+    ask(append(newWriter, 0, record(1, "x"))).answered(Appended.class);
+    WriterPage page = ask(new ListWriters(CHUNK, newWriter, 1)).answered(WriterPage.class);
+    assertEquals(newWriter, page.rows().get(0).writer());
   }
 
   @Test
-  void aReplicaSaysForHowLongItHasHadTheTable() {
-    bench = new CoreFixture();
+  void aReplicaReportsHowLongItHeldTheTable() {
+    fixture = new CoreFixture();
     FirstBatch first = new FirstBatch(chunk(null, SECOND, HERE, THIRD), WriterTable.EMPTY);
-    bench.ask(CoreFixture.prepare(Position.ZERO, first, 0));
-    bench.drain().durable();
-    bench.advance(10 * MINUTE_MILLIS);
-    bench.ask(new FetchWriters(CHUNK, first.after(Position.ZERO)));
-    bench.drain().durable();
-    assertEquals(10 * MINUTE_MILLIS * 1_000_000, bench.tableRequests.get(0).heldNanos());
-    assertEquals(false, bench.core.isEvictable());
-    bench.timer(ChunkTimer.RETIRE);
-    assertEquals(true, bench.core.isEvictable());
+    fixture.ask(CoreFixture.prepare(Position.ZERO, first, 0));
+    fixture.drain().durable();
+    fixture.advance(10 * MINUTE_MILLIS);
+    fixture.ask(new FetchWriters(CHUNK, first.after(Position.ZERO)));
+    fixture.drain().durable();
+    assertEquals(10 * MINUTE_MILLIS * 1_000_000, fixture.tableRequests.get(0).heldNanos());
+    assertEquals(false, fixture.core.isEvictable());
+    fixture.timer(ChunkTimer.RETIRE);
+    assertEquals(true, fixture.core.isEvictable());
   }
 
   @Test
-  void aRemovedWriterIsATombstoneForEver() {
+  void aRemovedWriterLeavesAPermanentTombstone() {
     ask(new OpenWriter(CHUNK, NAMED, 5, new WriterEpoch(0))).answered(WriterOpened.class);
     ask(append(NAMED, 1, 0, record(1, "a"))).answered(Appended.class);
     ask(new RemoveWriter(CHUNK, NAMED)).answered(ChunkReply.Done.class);
     ask(new RemoveWriter(CHUNK, NAMED)).answered(ChunkReply.Done.class);
-    bench.advance(100 * WEEK_MILLIS);
+    fixture.advance(100 * WEEK_MILLIS);
     assertEquals(Code.WRITER_EXPIRED, ask(append(NAMED, 1, 1, record(2, "b"))).refused());
     assertEquals(
         Code.WRITER_EXPIRED, ask(new OpenWriter(CHUNK, NAMED, 6, new WriterEpoch(1))).refused());
@@ -188,13 +191,13 @@ class WriterExpiryTest {
   }
 
   private void inherit(List<WriterRow> rows) {
-    bench = new CoreFixture();
+    fixture = new CoreFixture();
     Predecessor before =
         new Predecessor(
             new ChunkId(4), new Position(3, 10, Digest.NONE), List.of(CoreFixture.at(SECOND)));
-    bench.ask(new OpenChunk(chunk(before, HERE, SECOND, THIRD)));
-    bench.answers(SECOND, new ChunkReply.Writers(new WriterTable(new WriterEpoch(0), rows)));
-    bench.commitAll();
+    fixture.ask(new OpenChunk(chunk(before, HERE, SECOND, THIRD)));
+    fixture.answers(SECOND, new ChunkReply.Writers(new WriterTable(new WriterEpoch(0), rows)));
+    fixture.commitAll();
   }
 
   private static WriterRow closed(int number, long idleMillis) {

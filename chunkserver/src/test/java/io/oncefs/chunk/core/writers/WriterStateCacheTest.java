@@ -34,27 +34,31 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tables that were folded as their batches came, against those folded from the store. */
+/**
+ * Tests the cache of writer tables that are built as batches arrive, against tables rebuilt from
+ * the store.
+ */
 class WriterStateCacheTest {
   private static final long BYTES_MAX = 32 << 10;
   private static final long HELD_NANOS = 7_000_000_000L;
 
   private final ChunkStore store = new MemoryDisk(new ClusterId(new Id128(1, 1)), HERE).open();
-  private final WriterStateCache folds = new WriterStateCache(BYTES_MAX);
+  private final WriterStateCache cache = new WriterStateCache(BYTES_MAX);
   private long chunks;
   private long sequence;
 
   /** A replica that is being written. */
-  private final class Written {
+  private final class OpenReplica {
     final ChunkId chunk = new ChunkId(++chunks);
     final List<Position> positions = new ArrayList<>(List.of(Position.ZERO));
     long committed;
 
-    Written(WriterTable inherited) throws StoreException {
-      ChunkDescription led = CoreFixture.chunkLedBy(SECOND, HERE, THIRD);
+    OpenReplica(WriterTable inherited) throws StoreException {
+      ChunkDescription template = CoreFixture.chunkLedBy(SECOND, HERE, THIRD);
       FirstBatch first =
           new FirstBatch(
-              new ChunkDescription(chunk, led.file(), 0, 1 << 20, led.replicas(), null), inherited);
+              new ChunkDescription(chunk, template.file(), 0, 1 << 20, template.replicas(), null),
+              inherited);
       positions.add(first.after(Position.ZERO));
       store(new Change.Create(first, end()));
     }
@@ -63,7 +67,10 @@ class WriterStateCacheTest {
       return positions.get(positions.size() - 1);
     }
 
-    /** One more batch, which says that all but so many before it are committed. */
+    /**
+     * Appends a batch that marks all earlier batches as committed, except the last {@code
+     * uncommitted}.
+     */
     void append(int uncommitted, IdempotencyRecord... records) throws StoreException {
       Batch batch = new Batch(List.of(records), Slice.EMPTY);
       Position before = end();
@@ -74,14 +81,14 @@ class WriterStateCacheTest {
 
     @Nullable WriterTable sealAt(Position at) throws StoreException {
       store(new Change.Seal(chunk, at));
-      return folds.tableAt(chunk, at, HELD_NANOS);
+      return cache.tableAt(chunk, at, HELD_NANOS);
     }
   }
 
   private void store(Change change) throws StoreException {
     store.commit(new WriteUnit().add(change));
-    folds.stored(change);
-    assertTrue(folds.memoryBytes() <= BYTES_MAX);
+    cache.stored(change);
+    assertTrue(cache.memoryBytes() <= BYTES_MAX);
   }
 
   private IdempotencyRecord next(int writer) {
@@ -95,58 +102,58 @@ class WriterStateCacheTest {
   }
 
   @Test
-  void whereverAChunkIsCutItsTableIsThatOfTheStore() throws StoreException {
+  void matchesTheStoreAtEverySealPosition() throws StoreException {
     SplittableRandom random = new SplittableRandom(1);
     WriterTable table = WriterTable.EMPTY;
     for (int i = 0; i < 200; i++) {
-      Written written = new Written(table);
+      OpenReplica replica = new OpenReplica(table);
       for (int batches = random.nextInt(8); batches > 0; batches--) {
         IdempotencyRecord evicted = record(RecordKind.EVICT_WRITER, random.nextInt(12), 0, 0);
-        written.append(random.nextInt(4), next(random.nextInt(12)), evicted, next(0));
+        replica.append(random.nextInt(4), next(random.nextInt(12)), evicted, next(0));
       }
-      int least = (int) Math.max(1, written.committed);
-      Position at = written.positions.get(random.nextInt(least, written.positions.size()));
-      table = written.sealAt(at);
+      int least = (int) Math.max(1, replica.committed);
+      Position at = replica.positions.get(random.nextInt(least, replica.positions.size()));
+      table = replica.sealAt(at);
       assertNotNull(table);
-      assertEquals(ChunkLoader.writersAsOf(store, written.chunk, at, HELD_NANOS), table);
+      assertEquals(ChunkLoader.writersAsOf(store, replica.chunk, at, HELD_NANOS), table);
     }
   }
 
   @Test
-  void onlyWritersOfWhomTheChunkHoldsNothingHaveAged() throws StoreException {
-    Written before = new Written(WriterTable.EMPTY);
+  void onlyWritersWithoutRecordsInTheChunkAge() throws StoreException {
+    OpenReplica before = new OpenReplica(WriterTable.EMPTY);
     before.append(0, next(1), next(2));
-    Written written = new Written(before.sealAt(before.end()));
-    written.append(0, next(2));
-    List<WriterRow> rows = written.sealAt(written.end()).rows();
+    OpenReplica replica = new OpenReplica(before.sealAt(before.end()));
+    replica.append(0, next(2));
+    List<WriterRow> rows = replica.sealAt(replica.end()).rows();
     assertEquals(List.of(7_000L, 0L), rows.stream().map(WriterRow::idleMillis).toList());
   }
 
   @Test
-  void thereIsNoTableOfAnotherPosition() throws StoreException {
-    Written written = new Written(WriterTable.EMPTY);
-    written.append(0, next(1));
-    Position at = written.end();
-    assertNotNull(written.sealAt(at));
+  void hasNoTableForADivergedPosition() throws StoreException {
+    OpenReplica replica = new OpenReplica(WriterTable.EMPTY);
+    replica.append(0, next(1));
+    Position at = replica.end();
+    assertNotNull(replica.sealAt(at));
     Position diverged = new Position(at.lsn(), at.length(), at.digest().with(1));
-    assertNull(folds.tableAt(written.chunk, diverged, 0));
+    assertNull(cache.tableAt(replica.chunk, diverged, 0));
   }
 
   @Test
-  void thereIsNoneOfRecordsThatContradictEachOther() throws StoreException {
-    Written written = new Written(WriterTable.EMPTY);
+  void hasNoTableForContradictoryRecords() throws StoreException {
+    OpenReplica replica = new OpenReplica(WriterTable.EMPTY);
     IdempotencyRecord twice = next(1);
-    written.append(0, twice, twice);
-    written.append(0, next(1));
-    assertNull(written.sealAt(written.end()));
+    replica.append(0, twice, twice);
+    replica.append(0, next(1));
+    assertNull(replica.sealAt(replica.end()));
   }
 
   @Test
-  void aChunkThatIsWrittenToStaysWhileOthersComeAndGo() throws StoreException {
-    Written idle = new Written(WriterTable.EMPTY);
-    Written busy = new Written(WriterTable.EMPTY);
+  void evictsIdleChunksAndKeepsActiveOnes() throws StoreException {
+    OpenReplica idle = new OpenReplica(WriterTable.EMPTY);
+    OpenReplica busy = new OpenReplica(WriterTable.EMPTY);
     for (int i = 0; i < 200; i++) {
-      new Written(WriterTable.EMPTY).append(0, next(1));
+      new OpenReplica(WriterTable.EMPTY).append(0, next(1));
       busy.append(0, next(2));
     }
     assertNotNull(busy.sealAt(busy.end()));
@@ -155,22 +162,23 @@ class WriterStateCacheTest {
   }
 
   @Test
-  void aLargeTableIsLetGoAndPushesOutNoOther() throws StoreException {
-    Written small = new Written(WriterTable.EMPTY);
-    Written large = new Written(WriterTable.EMPTY);
+  void dropsALargeTableWithoutEvictingOthers() throws StoreException {
+    OpenReplica small = new OpenReplica(WriterTable.EMPTY);
+    OpenReplica large = new OpenReplica(WriterTable.EMPTY);
     for (int writer = 0; writer < 200; writer++) {
       large.append(0, next(writer));
     }
     assertNull(large.sealAt(large.end()));
-    Written heir = new Written(ChunkLoader.writersAsOf(store, large.chunk, large.end(), 0));
-    assertNull(heir.sealAt(heir.end()));
+    OpenReplica successor =
+        new OpenReplica(ChunkLoader.writersAsOf(store, large.chunk, large.end(), 0));
+    assertNull(successor.sealAt(successor.end()));
     assertNotNull(small.sealAt(small.end()));
   }
 
   @Test
-  void aChunkWhosePrimaryCommitsNothingPushesOutNoOther() throws StoreException {
-    Written small = new Written(WriterTable.EMPTY);
-    Written endless = new Written(WriterTable.EMPTY);
+  void dropsAChunkThatNeverCommitsWithoutEvictingOthers() throws StoreException {
+    OpenReplica small = new OpenReplica(WriterTable.EMPTY);
+    OpenReplica endless = new OpenReplica(WriterTable.EMPTY);
     for (int i = 0; i < 200; i++) {
       endless.append(Integer.MAX_VALUE, next(1));
     }
@@ -179,11 +187,11 @@ class WriterStateCacheTest {
   }
 
   @Test
-  void nothingIsLeftOfADroppedChunk() throws StoreException {
-    Written written = new Written(WriterTable.EMPTY);
-    written.append(0, next(1));
-    written.append(0, next(2));
-    store(new Change.Drop(written.chunk));
-    assertEquals(0, folds.memoryBytes());
+  void releasesTheMemoryOfADroppedChunk() throws StoreException {
+    OpenReplica replica = new OpenReplica(WriterTable.EMPTY);
+    replica.append(0, next(1));
+    replica.append(0, next(2));
+    store(new Change.Drop(replica.chunk));
+    assertEquals(0, cache.memoryBytes());
   }
 }

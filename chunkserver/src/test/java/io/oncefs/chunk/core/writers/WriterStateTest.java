@@ -23,17 +23,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The writer table as a fold of records. */
+/** Tests how idempotency records change the writer table. */
 class WriterStateTest {
   private static final ChunkId CHUNK = new ChunkId(3);
   private static final WriterId RANDOM = WriterId.random(new Id128(1, 1));
   private static final WriterId NAMED = WriterId.named("ingest-7");
 
-  private final WriterState fold = WriterState.of(WriterTable.EMPTY);
+  private final WriterState state = WriterState.of(WriterTable.EMPTY);
   private long lsn = 1;
 
-  private void fold(IdempotencyRecord record) {
-    fold.apply(CHUNK, lsn++, record, 0);
+  private void apply(IdempotencyRecord record) {
+    state.apply(CHUNK, lsn++, record, 0);
   }
 
   private static IdempotencyRecord append(
@@ -56,7 +56,7 @@ class WriterStateTest {
   }
 
   private WriterRow row(WriterId writer) {
-    return fold.table().rows().stream()
+    return state.table().rows().stream()
         .filter(each -> each.writer().equals(writer))
         .findFirst()
         .orElseThrow();
@@ -64,7 +64,7 @@ class WriterStateTest {
 
   @Test
   void aFirstAppendMakesARow() {
-    fold(append(RANDOM, 0, 5, 0));
+    apply(append(RANDOM, 0, 5, 0));
     WriterRow row = row(RANDOM);
     assertEquals(5, row.lastSequence());
     assertEquals(CHUNK, row.lastChunk());
@@ -72,21 +72,21 @@ class WriterStateTest {
   }
 
   @Test
-  void resultsThatTheClientHasSeenAreForgotten() {
-    fold(append(RANDOM, 0, 1, 0));
-    fold(append(RANDOM, 0, 2, 0));
-    fold(append(RANDOM, 0, 3, 2));
+  void dropsAcknowledgedResults() {
+    apply(append(RANDOM, 0, 1, 0));
+    apply(append(RANDOM, 0, 2, 0));
+    apply(append(RANDOM, 0, 3, 2));
     WriterRow row = row(RANDOM);
     assertEquals(2, row.ackedThrough());
     assertEquals(List.of(3L), row.results().stream().map(RecordedResult::sequence).toList());
-    fold(append(RANDOM, 0, 4, 1));
+    apply(append(RANDOM, 0, 4, 1));
     assertEquals(2, row(RANDOM).ackedThrough());
   }
 
   @Test
   void theWindowKeepsTheNewestResults() {
     for (int seq = 1; seq <= Limits.WRITER_WINDOW_MAX + 3; seq++) {
-      fold(append(RANDOM, 0, seq, 0));
+      apply(append(RANDOM, 0, seq, 0));
     }
     List<RecordedResult> results = row(RANDOM).results();
     assertEquals(Limits.WRITER_WINDOW_MAX, results.size());
@@ -94,7 +94,7 @@ class WriterStateTest {
   }
 
   @Test
-  void allRowsTogetherKeepSoManyResultsAndTheLongestGiveWay() {
+  void trimsTheLongestRowsWhenTheTableHasTooManyResults() {
     WriterState small = WriterState.of(WriterTable.EMPTY, 0, 100);
     small.apply(CHUNK, 1, append(RANDOM, 0, 1, 0), 0);
     WriterId greedy = WriterId.random(new Id128(1, 2));
@@ -112,66 +112,66 @@ class WriterStateTest {
     assertEquals(50, Objects.requireNonNull(small.find(greedy)).lastSequence());
   }
 
-  private static List<Integer> resultCounts(WriterState fold) {
-    return fold.table().rows().stream().map(each -> each.results().size()).toList();
+  private static List<Integer> resultCounts(WriterState state) {
+    return state.table().rows().stream().map(each -> each.results().size()).toList();
   }
 
-  private static long newest(WriterState fold, WriterId writer) {
-    List<RecordedResult> results = Objects.requireNonNull(fold.find(writer)).results().toList();
+  private static long newest(WriterState state, WriterId writer) {
+    List<RecordedResult> results = Objects.requireNonNull(state.find(writer)).results().toList();
     return results.get(results.size() - 1).sequence();
   }
 
   @Test
   void aClosedWriterKeepsNoResults() {
-    fold(append(RANDOM, 0, 1, 0));
-    fold(change(RecordKind.CLOSE_WRITER, RANDOM, 0, 0));
+    apply(append(RANDOM, 0, 1, 0));
+    apply(change(RecordKind.CLOSE_WRITER, RANDOM, 0, 0));
     assertEquals(List.of(), row(RANDOM).results());
     assertEquals(1, row(RANDOM).lastSequence());
   }
 
   @Test
   void anOpenRaisesTheEpochOfTheWriterAndTheFile() {
-    fold(change(RecordKind.OPEN_WRITER, NAMED, 1, 44));
-    fold(append(NAMED, 1, 1, 0));
-    fold(change(RecordKind.OPEN_WRITER, NAMED, 2, 45));
+    apply(change(RecordKind.OPEN_WRITER, NAMED, 1, 44));
+    apply(append(NAMED, 1, 1, 0));
+    apply(change(RecordKind.OPEN_WRITER, NAMED, 2, 45));
     WriterRow row = row(NAMED);
     assertEquals(new WriterEpoch(2), row.epoch());
     assertEquals(45, row.nonce());
     assertEquals(1, row.lastSequence());
-    assertEquals(new WriterEpoch(2), fold.table().lastEpoch());
+    assertEquals(new WriterEpoch(2), state.table().lastEpoch());
   }
 
   @Test
-  void evictedRowsAreGoneButTheirEpochsStayTaken() {
-    fold(change(RecordKind.OPEN_WRITER, NAMED, 1, 44));
-    fold(append(RANDOM, 0, 1, 0));
-    fold(change(RecordKind.CLOSE_WRITER, RANDOM, 0, 0));
+  void removingWritersKeepsTheLastEpoch() {
+    apply(change(RecordKind.OPEN_WRITER, NAMED, 1, 44));
+    apply(append(RANDOM, 0, 1, 0));
+    apply(change(RecordKind.CLOSE_WRITER, RANDOM, 0, 0));
     assertEquals(WriterRow.Life.CLOSED, row(RANDOM).life());
-    fold(change(RecordKind.EVICT_WRITER, RANDOM, 0, 0));
-    fold(change(RecordKind.EXPIRE_WRITER, NAMED, 1, 0));
-    assertEquals(1, fold.table().rows().size());
+    apply(change(RecordKind.EVICT_WRITER, RANDOM, 0, 0));
+    apply(change(RecordKind.EXPIRE_WRITER, NAMED, 1, 0));
+    assertEquals(1, state.table().rows().size());
     assertEquals(WriterRow.Life.EXPIRED, row(NAMED).life());
-    assertEquals(new WriterEpoch(1), fold.table().lastEpoch());
+    assertEquals(new WriterEpoch(1), state.table().lastEpoch());
   }
 
   @Test
-  void theRoomOfABurstIsGivenBackWithItsResults() {
+  void theResultBufferShrinksAfterABurst() {
     for (int sequence = 1; sequence <= 1_000; sequence++) {
-      fold(append(RANDOM, 0, sequence, 0));
+      apply(append(RANDOM, 0, sequence, 0));
     }
-    fold(append(RANDOM, 0, 1_001, 998));
-    assertEquals(4, Objects.requireNonNull(fold.find(RANDOM)).results().capacity());
+    apply(append(RANDOM, 0, 1_001, 998));
+    assertEquals(4, Objects.requireNonNull(state.find(RANDOM)).results().capacity());
     assertEquals(
         List.of(999L, 1_000L, 1_001L),
         row(RANDOM).results().stream().map(RecordedResult::sequence).toList());
   }
 
   @Test
-  void agesGoOnFromTableToTableAndARecordEndsThem() {
+  void idleTimesCarryOverBetweenTablesUntilARecordResetsThem() {
     WriterId other = WriterId.random(new Id128(1, 2));
-    fold.apply(CHUNK, 1, append(RANDOM, 0, 1, 0), 0);
-    fold.apply(CHUNK, 1, append(other, 0, 1, 0), 0);
-    WriterTable later = fold.table(5_000_000_000L);
+    state.apply(CHUNK, 1, append(RANDOM, 0, 1, 0), 0);
+    state.apply(CHUNK, 1, append(other, 0, 1, 0), 0);
+    WriterTable later = state.table(5_000_000_000L);
     assertEquals(List.of(5_000L, 5_000L), ages(later));
     WriterState next = WriterState.of(later, 77_000_000_000L);
     next.apply(CHUNK, 2, append(other, 0, 2, 0), 79_000_000_000L);
@@ -184,34 +184,34 @@ class WriterStateTest {
   }
 
   @Test
-  void whatNoPrimaryMayAdmitBreaksAnInvariant() {
-    fold(append(RANDOM, 0, 5, 0));
-    assertThrows(InvariantBroken.class, () -> fold(append(RANDOM, 0, 5, 0)));
-    fold(change(RecordKind.OPEN_WRITER, NAMED, 1, 44));
-    assertThrows(InvariantBroken.class, () -> fold(append(NAMED, 2, 1, 0)));
-    assertThrows(InvariantBroken.class, () -> fold(change(RecordKind.OPEN_WRITER, NAMED, 1, 45)));
+  void anInadmissibleRecordBreaksAnInvariant() {
+    apply(append(RANDOM, 0, 5, 0));
+    assertThrows(InvariantBroken.class, () -> apply(append(RANDOM, 0, 5, 0)));
+    apply(change(RecordKind.OPEN_WRITER, NAMED, 1, 44));
+    assertThrows(InvariantBroken.class, () -> apply(append(NAMED, 2, 1, 0)));
+    assertThrows(InvariantBroken.class, () -> apply(change(RecordKind.OPEN_WRITER, NAMED, 1, 45)));
   }
 
-  /** The table is where the next chunk begins: cutting the fold anywhere changes nothing. */
+  /** The next chunk starts from the table, so the result must not depend on where a chunk ends. */
   @ParameterizedTest
   @ValueSource(ints = {40, 75, Limits.TABLE_RESULTS_MAX})
-  void foldingInTwoPartsGivesWhatFoldingInOneGives(int resultsMax) {
+  void applyingRecordsInTwoPartsGivesTheSameTable(int resultsMax) {
     SplittableRandom random = new SplittableRandom(1);
     List<IdempotencyRecord> records = new ArrayList<>();
     long[] last = new long[20];
     long[] epoch = new long[20];
     long epochs = 0;
     for (int i = 0; i < 3_000; i++) {
-      int who = random.nextInt(last.length);
+      int index = random.nextInt(last.length);
       WriterId writer =
-          who % 2 == 0 ? WriterId.named("w" + who) : WriterId.random(new Id128(2, who));
-      if (who % 2 == 0 && (epoch[who] == 0 || random.nextInt(20) == 0)) {
-        epoch[who] = ++epochs;
-        records.add(change(RecordKind.OPEN_WRITER, writer, epoch[who], i + 1));
+          index % 2 == 0 ? WriterId.named("w" + index) : WriterId.random(new Id128(2, index));
+      if (index % 2 == 0 && (epoch[index] == 0 || random.nextInt(20) == 0)) {
+        epoch[index] = ++epochs;
+        records.add(change(RecordKind.OPEN_WRITER, writer, epoch[index], i + 1));
       } else {
-        long acked = Math.max(0, last[who] - random.nextInt(12));
-        last[who] += 1 + random.nextInt(3);
-        records.add(append(writer, epoch[who], last[who], acked));
+        long acked = Math.max(0, last[index] - random.nextInt(12));
+        last[index] += 1 + random.nextInt(3);
+        records.add(append(writer, epoch[index], last[index], acked));
       }
     }
     WriterState whole = WriterState.of(WriterTable.EMPTY, 0, resultsMax);

@@ -10,18 +10,18 @@ import io.oncefs.chunk.store.ChunkStoreContract;
 import io.oncefs.chunk.store.ChunkStoreProvider;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreFailed;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreFull;
-import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreUnusable;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class MemoryChunkStoreTest extends ChunkStoreContract {
-  private final MemoryStoreProvider machine = new MemoryStoreProvider();
+  private final MemoryStoreProvider provider = new MemoryStoreProvider();
 
   @Override
   protected ChunkStoreProvider provider() {
-    return machine;
+    return provider;
   }
 
   @Override
@@ -31,13 +31,13 @@ class MemoryChunkStoreTest extends ChunkStoreContract {
   }
 
   private MemoryDisk disk() {
-    MemoryDisk disk = machine.disk(directory());
+    MemoryDisk disk = provider.disk(directory());
     assertNotNull(disk);
     return disk;
   }
 
   @Test
-  void theHandleOfACrashedProcessIsDead() {
+  void aStoreIsUnusableAfterACrash() {
     ChunkStore dead = store();
     disk().crash();
     assertThrows(IllegalStateException.class, dead::floor);
@@ -46,16 +46,16 @@ class MemoryChunkStoreTest extends ChunkStoreContract {
 
   @Test
   void anOpenOrFormattedDiskIsRefused() {
-    assertThrows(StoreUnusable.class, () -> machine.open(directory(), SETTINGS));
-    assertThrows(StoreUnusable.class, () -> machine.format(directory(), CLUSTER, STORE));
-    assertThrows(StoreUnusable.class, () -> machine.open(Path.of("elsewhere"), SETTINGS));
+    assertThrows(StoreUnusable.class, () -> provider.open(directory(), SETTINGS));
+    assertThrows(StoreUnusable.class, () -> provider.format(directory(), CLUSTER, STORE));
+    assertThrows(StoreUnusable.class, () -> provider.open(Path.of("elsewhere"), SETTINGS));
   }
 
   @Test
-  void faultsStrikeOnceAndTellTheTruth() throws Exception {
+  void injectedFaultsFireOnceWithTheConfiguredOutcome() throws Exception {
     ChunkScript script = stored(1, 10);
     disk().faults().fullOnce();
-    var unit = StoreRig.unit(script.append(5));
+    var unit = StoreFixture.unit(script.append(5));
     assertThrows(StoreFull.class, () -> store().commit(unit));
     disk().faults().failOnce(false);
     assertThrows(StoreFailed.class, () -> store().commit(unit));

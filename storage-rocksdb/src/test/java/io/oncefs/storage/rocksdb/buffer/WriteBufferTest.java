@@ -20,15 +20,15 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What is kept is read as it came, until files or rows have it, and none of it is missed there. */
+/** Tests that payload stays readable as it moves from the write buffer to files and rows. */
 class WriteBufferTest {
   private static final ChunkId CHUNK = new ChunkId(7);
   private static final int BLOCK = BlockPool.BLOCK_BYTES;
 
-  /** A chunk as the kept payload, its file and its rows have it. */
+  /** Models one chunk, whose bytes are spread over the write buffer, a file and rows. */
   private static final class Chunk {
     final Scratch scratch = new Scratch();
-    private final WriteBuffer kept = new WriteBuffer(64 * BLOCK);
+    private final WriteBuffer buffer = new WriteBuffer(64 * BLOCK);
     private final Random random;
     private final ByteArrayOutputStream all = new ByteArrayOutputStream();
     private final TreeMap<Long, byte[]> rows = new TreeMap<>();
@@ -43,7 +43,7 @@ class WriteBufferTest {
     void append() {
       byte[] payload = new byte[random.nextInt(random.nextInt(8) == 0 ? 3 * BLOCK : 3_000)];
       random.nextBytes(payload);
-      if (!kept.add(CHUNK, all.size(), Slice.of(payload))) {
+      if (!buffer.add(CHUNK, all.size(), Slice.of(payload))) {
         for (int done = 0; done < payload.length; done += Pieces.BYTES_MAX) {
           int end = Math.min(payload.length, done + Pieces.BYTES_MAX);
           rows.put((long) all.size() + done, Arrays.copyOfRange(payload, done, end));
@@ -52,13 +52,13 @@ class WriteBufferTest {
       all.writeBytes(payload);
     }
 
-    void gather() {
-      BufferedChunk there = kept.of(CHUNK);
-      int blocks = there == null ? 0 : there.fullBefore(random.nextInt(all.size() + 1));
-      if (there == null || blocks == 0) {
+    void flushToFile() {
+      BufferedChunk buffered = buffer.of(CHUNK);
+      int blocks = buffered == null ? 0 : buffered.fullBefore(random.nextInt(all.size() + 1));
+      if (buffered == null || blocks == 0) {
         return;
       }
-      Run run = there.run(blocks);
+      Run run = buffered.run(blocks);
       if (fileTo != run.offset()) {
         assertTrue(fileTo < run.offset(), "in order");
         fileFrom = run.offset();
@@ -70,16 +70,16 @@ class WriteBufferTest {
       }
       fileTo = run.offset() + run.length();
       rows.subMap(run.rowsFrom(), run.rowsTo()).clear();
-      there.moved(run);
+      buffered.moved(run);
     }
 
     void spill() {
-      BufferedChunk there = kept.of(CHUNK);
-      if (there != null) {
-        long done = there.spill(Long.MAX_VALUE, this::addRow);
-        there.spilled(done);
-        kept.release(CHUNK);
-        assertEquals(done == there.end(), kept.of(CHUNK) == null);
+      BufferedChunk buffered = buffer.of(CHUNK);
+      if (buffered != null) {
+        long done = buffered.spill(Long.MAX_VALUE, this::addRow);
+        buffered.spilled(done);
+        buffer.release(CHUNK);
+        assertEquals(done == buffered.end(), buffer.of(CHUNK) == null);
       }
     }
 
@@ -87,14 +87,15 @@ class WriteBufferTest {
       rows.put(row.offset(), row.payload().toBytes());
     }
 
-    /** Every byte from one on, looked for as readers do. */
+    /** Checks every byte from this offset on, searching in the same order as a real reader. */
     void assertReads(int from) {
       byte[] expected = all.toByteArray();
       byte[] found = new byte[expected.length];
       int at = from;
       while (at < expected.length) {
-        BufferedChunk there = kept.of(CHUNK);
-        int count = there == null ? 0 : there.read(at, found, at, 1 + random.nextInt(100_000));
+        BufferedChunk buffered = buffer.of(CHUNK);
+        int count =
+            buffered == null ? 0 : buffered.read(at, found, at, 1 + random.nextInt(100_000));
         if (count == 0 && at >= fileFrom && at < fileTo) {
           count = (int) Math.min(1 + random.nextInt(BLOCK), fileTo - at);
           System.arraycopy(file, at, found, at, count);
@@ -125,12 +126,12 @@ class WriteBufferTest {
   }
 
   @Test
-  void whateverHappensToItEveryByteIsSomewhere() throws Exception {
+  void everyByteStaysReadableAfterRandomOperations() throws Exception {
     for (long seed = 0; seed < 200; seed++) {
       Chunk chunk = new Chunk(seed);
       for (int step = 0; step < 300; step++) {
         switch (chunk.random.nextInt(12)) {
-          case 0 -> chunk.gather();
+          case 0 -> chunk.flushToFile();
           case 1 -> chunk.spill();
           case 2 -> chunk.assertReads((int) chunk.fileFrom);
           default -> chunk.append();
@@ -141,53 +142,53 @@ class WriteBufferTest {
   }
 
   @Test
-  void whatIsCutIsGoneAndNothingFollows() throws Exception {
-    WriteBuffer kept = new WriteBuffer(64 * BLOCK);
+  void truncationRemovesBytesAndRefusesFurtherAppends() throws Exception {
+    WriteBuffer buffer = new WriteBuffer(64 * BLOCK);
     for (int i = 0; i < 40; i++) {
-      assertTrue(kept.add(CHUNK, i * 1_000L, Slice.of(new byte[1_000])));
+      assertTrue(buffer.add(CHUNK, i * 1_000L, Slice.of(new byte[1_000])));
     }
-    BufferedChunk there = kept.of(CHUNK);
-    there.cut(20_000);
+    BufferedChunk buffered = buffer.of(CHUNK);
+    buffered.cut(20_000);
     byte[] read = new byte[40_000];
-    assertEquals(20_000, there.read(0, read, 0, read.length));
-    assertEquals(0, there.read(20_000, read, 0, read.length));
-    assertEquals(1, there.fullBefore(Long.MAX_VALUE));
-    assertFalse(kept.add(CHUNK, 20_000, Slice.of(new byte[1_000])));
+    assertEquals(20_000, buffered.read(0, read, 0, read.length));
+    assertEquals(0, buffered.read(20_000, read, 0, read.length));
+    assertEquals(1, buffered.fullBefore(Long.MAX_VALUE));
+    assertFalse(buffer.add(CHUNK, 20_000, Slice.of(new byte[1_000])));
     long[] spilled = {0};
-    there.spill(Long.MAX_VALUE, row -> spilled[0] += row.payload().length());
+    buffered.spill(Long.MAX_VALUE, row -> spilled[0] += row.payload().length());
     assertEquals(20_000, spilled[0]);
-    kept.release(CHUNK);
-    assertNotNull(kept.of(CHUNK), "rows do not have it yet");
-    there.spilled(20_000);
-    kept.release(CHUNK);
-    assertNull(kept.of(CHUNK));
-    assertEquals(0, kept.bytes());
+    buffer.release(CHUNK);
+    assertNotNull(buffer.of(CHUNK), "the bytes are not in rows yet");
+    buffered.spilled(20_000);
+    buffer.release(CHUNK);
+    assertNull(buffer.of(CHUNK));
+    assertEquals(0, buffer.bytes());
   }
 
-  /** Where each row begins is kept in Java's heap, which no pool bounds. */
+  /** Row offsets are stored on the Java heap, which the block pool does not limit. */
   @Test
-  void tinyRowsAreNotKeptForLong() {
-    WriteBuffer kept = new WriteBuffer(64 * BLOCK);
+  void manyTinyRowsMarkAChunkAsScattered() {
+    WriteBuffer buffer = new WriteBuffer(64 * BLOCK);
     for (int i = 0; i < 100; i++) {
-      kept.add(CHUNK, i * 100L, Slice.of(new byte[100]));
+      buffer.add(CHUNK, i * 100L, Slice.of(new byte[100]));
     }
-    assertFalse(kept.of(CHUNK).isScattered());
+    assertFalse(buffer.of(CHUNK).isScattered());
     for (int i = 10_000; i < 12_000; i++) {
-      kept.add(CHUNK, i, Slice.of(new byte[1]));
+      buffer.add(CHUNK, i, Slice.of(new byte[1]));
     }
-    assertTrue(kept.of(CHUNK).isScattered());
+    assertTrue(buffer.of(CHUNK).isScattered());
   }
 
   @Test
-  void whatThereIsNoMemoryForGoesIntoRowsAndTheRestStays() {
-    WriteBuffer kept = new WriteBuffer(2 * BLOCK);
-    assertTrue(kept.add(CHUNK, 0, Slice.of(new byte[BLOCK + 1])));
-    assertFalse(kept.add(CHUNK, BLOCK + 1, Slice.of(new byte[BLOCK])));
-    assertFalse(kept.add(CHUNK, 2 * BLOCK + 1, Slice.of(new byte[1])), "it would leave a gap");
-    assertFalse(kept.add(new ChunkId(8), 0, Slice.of(new byte[1])));
-    assertNull(kept.of(new ChunkId(8)));
-    assertEquals(BLOCK + 1, kept.of(CHUNK).end());
-    kept.drop(CHUNK);
-    assertTrue(kept.add(new ChunkId(8), 0, Slice.of(new byte[2 * BLOCK])));
+  void aFullBufferRefusesPayloadAndKeepsItsContents() {
+    WriteBuffer buffer = new WriteBuffer(2 * BLOCK);
+    assertTrue(buffer.add(CHUNK, 0, Slice.of(new byte[BLOCK + 1])));
+    assertFalse(buffer.add(CHUNK, BLOCK + 1, Slice.of(new byte[BLOCK])));
+    assertFalse(buffer.add(CHUNK, 2 * BLOCK + 1, Slice.of(new byte[1])), "it would leave a gap");
+    assertFalse(buffer.add(new ChunkId(8), 0, Slice.of(new byte[1])));
+    assertNull(buffer.of(new ChunkId(8)));
+    assertEquals(BLOCK + 1, buffer.of(CHUNK).end());
+    buffer.drop(CHUNK);
+    assertTrue(buffer.add(new ChunkId(8), 0, Slice.of(new byte[2 * BLOCK])));
   }
 }

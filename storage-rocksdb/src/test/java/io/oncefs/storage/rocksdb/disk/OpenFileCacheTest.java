@@ -48,7 +48,7 @@ class OpenFileCacheTest {
   }
 
   @Test
-  void aForgottenFileIsOpenForThoseThatReadIt() throws Exception {
+  void anInvalidatedFileStaysOpenForItsReaders() throws Exception {
     Files.createFile(path(CHUNK));
     OpenFileCache.Entry before = take();
     files.invalidate(CHUNK);
@@ -58,24 +58,24 @@ class OpenFileCacheTest {
     assertFalse(before.file().isOpen());
   }
 
-  /** What is opened while a file goes may be the one that goes. */
+  /** A file that is opened during an invalidation may be the one that is being deleted. */
   @Test
-  void aFileThatWasForgottenWhileItWasOpenedIsNotKept() throws Exception {
+  void aFileInvalidatedWhileOpeningIsNotCached() throws Exception {
     Files.createFile(path(CHUNK));
-    OpenFileCache.Entry going =
+    OpenFileCache.Entry stale =
         files.take(
             CHUNK,
             chunk -> {
-              forget(chunk);
+              invalidate(chunk);
               return path(chunk);
             });
-    assertTrue(going != null && going.file().isOpen());
-    assertNotSame(going, take());
-    files.giveBack(going);
-    assertFalse(going.file().isOpen());
+    assertTrue(stale != null && stale.file().isOpen());
+    assertNotSame(stale, take());
+    files.giveBack(stale);
+    assertFalse(stale.file().isOpen());
   }
 
-  private void forget(ChunkId chunk) {
+  private void invalidate(ChunkId chunk) {
     try {
       files.invalidate(chunk);
     } catch (IOException failed) {
@@ -84,7 +84,7 @@ class OpenFileCacheTest {
   }
 
   @Test
-  void twoThatOpenAtOnceBothRead() throws Exception {
+  void twoConcurrentOpensBothSucceed() throws Exception {
     Files.writeString(path(CHUNK), "ab");
     OpenFileCache.Entry[] other = new OpenFileCache.Entry[1];
     OpenFileCache.Entry one =

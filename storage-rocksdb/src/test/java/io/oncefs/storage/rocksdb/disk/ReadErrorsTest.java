@@ -10,29 +10,32 @@ import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Messages and codes are as the system and RocksDB give them. */
+/**
+ * Tests the classification of errors, with real messages and codes of the operating system and
+ * RocksDB.
+ */
 class ReadErrorsTest {
-  private static RocksDBException refused(Status.Code code, Status.SubCode sub, String message) {
+  private static RocksDBException rocksError(Status.Code code, Status.SubCode sub, String message) {
     return new RocksDBException(message, new Status(code, sub, message));
   }
 
   @Test
-  void whatTheDiskDoesNotGiveBackIsDamaged() {
+  void unreadableDataIsDamage() {
     assertTrue(ReadErrors.isDamage(new IOException("Input/output error")));
     assertTrue(ReadErrors.isDamage(new FileSystemException("/s/a", null, "Input/output error")));
     assertTrue(ReadErrors.isDamage(new CorruptRow("a checksum")));
     assertTrue(
         ReadErrors.isDamage(
-            refused(Status.Code.Corruption, Status.SubCode.None, "block checksum mismatch")));
+            rocksError(Status.Code.Corruption, Status.SubCode.None, "block checksum mismatch")));
     assertTrue(
         ReadErrors.isDamage(
-            refused(
+            rocksError(
                 Status.Code.IOError,
                 Status.SubCode.None,
                 "While pread offset 1046189 len 16095: /s/db/000028.sst: Input/output error")));
     assertTrue(
         ReadErrors.isDamage(
-            refused(
+            rocksError(
                 Status.Code.IOError,
                 Status.SubCode.Undefined,
                 "While open a file for random read: /s/db/000009.sst: No such file or directory")));
@@ -49,16 +52,17 @@ class ReadErrorsTest {
   }
 
   @Test
-  void whatThisServerLacksIsNoDamage() {
+  void resourceExhaustionIsNotDamage() {
     assertFalse(ReadErrors.isDamage(new FileSystemException("/s/a", null, "Too many open files")));
     assertFalse(ReadErrors.isDamage(new IOException("Cannot allocate memory")));
     assertFalse(
         ReadErrors.isDamage(
-            refused(
+            rocksError(
                 Status.Code.IOError,
                 Status.SubCode.None,
                 "While open a file for random read: /s/db/000009.sst: Too many open files")));
     assertFalse(
-        ReadErrors.isDamage(refused(Status.Code.TimedOut, Status.SubCode.LockTimeout, "too late")));
+        ReadErrors.isDamage(
+            rocksError(Status.Code.TimedOut, Status.SubCode.LockTimeout, "too late")));
   }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.storage.rocksdb.journal.JournalImage;
 import io.oncefs.storage.rocksdb.journal.Segment;
@@ -22,136 +22,136 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksIterator;
 
-/** Units that go around the journal. */
+/** Tests large units, whose payload bypasses the journal. */
 class BulkPayloadTest {
   private static final int MIB = 1 << 20;
 
   @TempDir Path temporary;
-  private StoreToCrash rig;
+  private CrashableStore fixture;
 
   @BeforeEach
   void open() throws Exception {
-    rig = new StoreToCrash(temporary);
+    fixture = new CrashableStore(temporary);
   }
 
   @AfterEach
   void close() {
-    rig.close();
+    fixture.close();
   }
 
   @Test
   void aLargeUnitGoesToTheChunksFileAndNotToTheJournal() throws Exception {
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create());
-    long before = JournalImage.of(rig.directory()).end();
-    rig.commit(script.append(3 * MIB));
-    assertTrue(JournalImage.of(rig.directory()).end() <= before + Segment.BLOCK_BYTES);
-    assertEquals(3 * MIB, rig.bulkBytes());
-    script.assertHeldBy(rig.store());
-    rig.crash();
-    script.assertHeldBy(rig.store());
+    fixture.commit(script.create());
+    long before = JournalImage.of(fixture.directory()).end();
+    fixture.commit(script.append(3 * MIB));
+    assertTrue(JournalImage.of(fixture.directory()).end() <= before + Segment.BLOCK_BYTES);
+    assertEquals(3 * MIB, fixture.bulkBytes());
+    script.assertHeldBy(fixture.store());
+    fixture.crash();
+    script.assertHeldBy(fixture.store());
   }
 
   @Test
   void smallAndLargeUnitsOfOneChunkReadAsOne() throws Exception {
     ChunkScript a = new ChunkScript(1);
     ChunkScript b = new ChunkScript(2);
-    rig.commit(a.create(), b.create());
+    fixture.commit(a.create(), b.create());
     for (int i = 0; i < 4; i++) {
-      rig.commit(a.append(100 * i + 1), b.append(2 * MIB + i, 5));
-      rig.commit(a.append(MIB), a.append(MIB, 7), b.append(70_000));
-      rig.commit(b.append(3));
+      fixture.commit(a.append(100 * i + 1), b.append(2 * MIB + i, 5));
+      fixture.commit(a.append(MIB), a.append(MIB, 7), b.append(70_000));
+      fixture.commit(b.append(3));
     }
-    rig.assertReadsAnywhere(a);
-    rig.assertReadsAnywhere(b);
-    rig.crash();
-    rig.assertReadsAnywhere(a);
-    rig.assertReadsAnywhere(b);
+    fixture.assertReadsAnywhere(a);
+    fixture.assertReadsAnywhere(b);
+    fixture.crash();
+    fixture.assertReadsAnywhere(a);
+    fixture.assertReadsAnywhere(b);
   }
 
   @Test
   void smallUnitsBeforeALargeOneGoToTheFileWithIt() throws Exception {
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create());
+    fixture.commit(script.create());
     for (int i = 0; i < 3; i++) {
-      rig.commit(script.append(5));
-      rig.commit(script.append(70_000));
-      rig.commit(script.append(MIB - 70_005));
+      fixture.commit(script.append(5));
+      fixture.commit(script.append(70_000));
+      fixture.commit(script.append(MIB - 70_005));
     }
 
-    assertEquals(3 * MIB, rig.bulkBytes());
-    rig.assertReadsAnywhere(script);
-    rig.crash();
-    rig.assertReadsAnywhere(script);
+    assertEquals(3 * MIB, fixture.bulkBytes());
+    fixture.assertReadsAnywhere(script);
+    fixture.crash();
+    fixture.assertReadsAnywhere(script);
   }
 
   @Test
-  void whatWentAlongUncommittedCanStillBeCut() throws Exception {
+  void uncommittedPrependedBytesCanBeTruncated() throws Exception {
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create());
-    rig.commit(uncommitted(script.append(8_192)), uncommitted(script.append(50_000)));
-    rig.commit(uncommitted(script.append(MIB)));
+    fixture.commit(script.create());
+    fixture.commit(uncommitted(script.append(8_192)), uncommitted(script.append(50_000)));
+    fixture.commit(uncommitted(script.append(MIB)));
 
-    rig.commit(script.sealAt(2));
+    fixture.commit(script.sealAt(2));
 
-    assertEquals(8_192, rig.bulkBytes());
-    assertEquals(0, rig.store().read(script.chunk(), 8_192, 9_000, MIB).length());
-    rig.assertReadsAnywhere(script);
-    rig.crash();
-    rig.assertReadsAnywhere(script);
+    assertEquals(8_192, fixture.bulkBytes());
+    assertEquals(0, fixture.store().read(script.chunk(), 8_192, 9_000, MIB).length());
+    fixture.assertReadsAnywhere(script);
+    fixture.crash();
+    fixture.assertReadsAnywhere(script);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5})
-  void behindWhatIsCommittedASealAfterACrashMayCutAnywhere(int lsn) throws Exception {
+  void aSealAfterACrashMayTruncateAnyUncommittedBatch(int lsn) throws Exception {
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create());
+    fixture.commit(script.create());
     for (int bytes : new int[] {100, 20_000, 30_000, 7, MIB}) {
       Change.Append next = script.append(bytes);
-      rig.commit(committedUpTo(Math.min(3, next.before().lsn()), next));
+      fixture.commit(committedUpTo(Math.min(3, next.before().lsn()), next));
     }
-    rig.crash();
+    fixture.crash();
 
-    rig.commit(script.sealAt(lsn));
+    fixture.commit(script.sealAt(lsn));
 
-    assertEquals(ChunkFiles.wholeBlocks(script.position().length()), rig.bulkBytes());
-    rig.assertReadsAnywhere(script);
+    assertEquals(ChunkFiles.wholeBlocks(script.position().length()), fixture.bulkBytes());
+    fixture.assertReadsAnywhere(script);
   }
 
   @Test
-  void aStartLeavesNoRowsOfWhatWentAlong() throws Exception {
+  void recoveryLeavesNoRowsForPrependedBytes() throws Exception {
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create(), script.append(70_000));
-    rig.commit(script.append(MIB));
-    rig.crash();
-    rig.close();
+    fixture.commit(script.create(), script.append(70_000));
+    fixture.commit(script.append(MIB));
+    fixture.crash();
+    fixture.close();
 
-    try (OpenedDatabase opened = OpenedDatabase.open(rig.directory(), StoreRig.SETTINGS);
+    try (OpenedDatabase opened = OpenedDatabase.open(fixture.directory(), StoreFixture.SETTINGS);
         RocksIterator rows = opened.database().rocks().newIterator(opened.database().pieces())) {
       rows.seekToFirst();
       assertFalse(rows.isValid());
     }
   }
 
-  /** Memory for payload ran out in between: those rows are all there is of their bytes. */
+  /** The write buffer was full for the middle append, so its bytes exist only as rows. */
   @Test
-  void rowsBetweenWhatWentAlongAndTheLargeUnitOutlastAStart() throws Exception {
+  void rowsBetweenPrependedBytesAndALargeUnitSurviveRecovery() throws Exception {
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create(), script.append(70_000));
-    List<Change> crowd = new ArrayList<>();
+    fixture.commit(script.create(), script.append(70_000));
+    List<Change> fillers = new ArrayList<>();
     for (int chunk = 2; chunk < 300; chunk++) {
       ChunkScript other = new ChunkScript(chunk);
-      crowd.addAll(List.of(other.create(), other.append(1)));
+      fillers.addAll(List.of(other.create(), other.append(1)));
     }
-    rig.commit(crowd.toArray(Change[]::new));
-    rig.commit(script.append(50_000));
+    fixture.commit(fillers.toArray(Change[]::new));
+    fixture.commit(script.append(50_000));
 
-    rig.commit(script.append(MIB));
+    fixture.commit(script.append(MIB));
 
-    assertEquals(ChunkFiles.wholeBlocks(70_000 + MIB), rig.bulkBytes());
-    rig.assertReadsAnywhere(script);
-    rig.crash();
-    rig.assertReadsAnywhere(script);
+    assertEquals(ChunkFiles.wholeBlocks(70_000 + MIB), fixture.bulkBytes());
+    fixture.assertReadsAnywhere(script);
+    fixture.crash();
+    fixture.assertReadsAnywhere(script);
   }
 
   private static Change committedUpTo(long lsn, Change.Append append) {
@@ -163,89 +163,88 @@ class BulkPayloadTest {
   }
 
   @Test
-  void aLargeUnitThatWouldTakeTooMuchAlongStaysInTheJournal() throws Exception {
-    rig.close();
-    rig = new StoreToCrash(temporary.resolve("roomy"), new StoreSettings(256 * MIB, 4 * MIB, 0));
+  void aLargeUnitAfterTooManyBufferedBytesUsesTheJournal() throws Exception {
+    fixture.close();
+    fixture =
+        new CrashableStore(temporary.resolve("roomy"), new StoreSettings(256 * MIB, 4 * MIB, 0));
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create());
+    fixture.commit(script.create());
     while (script.position().length() <= BulkPayload.PREPENDED_BYTES_MAX) {
-      rig.commit(script.append(200_000));
+      fixture.commit(script.append(200_000));
     }
 
-    rig.commit(script.append(MIB));
+    fixture.commit(script.append(MIB));
 
-    assertEquals(0, rig.bulkBytes());
-    rig.assertReadsAnywhere(script);
-    rig.crash();
-    rig.assertReadsAnywhere(script);
+    assertEquals(0, fixture.bulkBytes());
+    fixture.assertReadsAnywhere(script);
+    fixture.crash();
+    fixture.assertReadsAnywhere(script);
   }
 
   @Test
-  void aCutWithinAChunksFile() throws Exception {
+  void aSealTruncatesTheChunkFile() throws Exception {
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create(), script.append(MIB), script.append(MIB), script.append(MIB));
-    rig.commit(script.append(2 * MIB), script.append(2 * MIB));
-    rig.commit(script.sealAt(3));
-    assertEquals(2 * MIB, rig.bulkBytes(), "its space comes back");
-    script.assertHeldBy(rig.store());
-    rig.crash();
-    script.assertHeldBy(rig.store());
+    fixture.commit(script.create(), script.append(MIB), script.append(MIB), script.append(MIB));
+    fixture.commit(script.append(2 * MIB), script.append(2 * MIB));
+    fixture.commit(script.sealAt(3));
+    assertEquals(2 * MIB, fixture.bulkBytes(), "the truncated space is freed");
+    script.assertHeldBy(fixture.store());
+    fixture.crash();
+    script.assertHeldBy(fixture.store());
   }
 
-  /**
-   * The process ends when the bytes are in the chunk's file and the unit's batch is not durable.
-   */
+  /** Crashes after a unit's bytes reach the chunk file but before its journal record is durable. */
   private ChunkScript withLeftovers() throws Exception {
     ChunkScript script = new ChunkScript(1);
-    rig.commit(script.create(), script.append(2 * MIB));
-    rig.commit(script.append(9));
-    rig.commit(script.append(3 * MIB));
-    assertEquals(ChunkFiles.wholeBlocks(5 * MIB + 9), rig.bulkBytes());
-    rig.crash(image -> JournalImage.of(image).dropLast());
-    assertEquals(2 * MIB, rig.bulkBytes(), "what no unit refers to is given back");
-    ChunkScript known = new ChunkScript(1);
-    known.create();
-    known.append(2 * MIB);
-    known.append(9);
-    return known;
+    fixture.commit(script.create(), script.append(2 * MIB));
+    fixture.commit(script.append(9));
+    fixture.commit(script.append(3 * MIB));
+    assertEquals(ChunkFiles.wholeBlocks(5 * MIB + 9), fixture.bulkBytes());
+    fixture.crash(image -> JournalImage.of(image).dropLast());
+    assertEquals(2 * MIB, fixture.bulkBytes(), "unreferenced bytes are freed");
+    ChunkScript expected = new ChunkScript(1);
+    expected.create();
+    expected.append(2 * MIB);
+    expected.append(9);
+    return expected;
   }
 
   @Test
-  void whatAnUnfinishedUnitLeftIsNeverSeen() throws Exception {
+  void bytesOfAnUnfinishedUnitAreNeverRead() throws Exception {
     ChunkScript script = withLeftovers();
-    script.assertHeldBy(rig.store());
-    rig.commit(script.append(100));
-    rig.commit(script.append(MIB));
-    rig.assertReadsAnywhere(script);
-    rig.commit(script.append(4 * MIB));
-    rig.assertReadsAnywhere(script);
-    rig.crash();
-    rig.assertReadsAnywhere(script);
+    script.assertHeldBy(fixture.store());
+    fixture.commit(script.append(100));
+    fixture.commit(script.append(MIB));
+    fixture.assertReadsAnywhere(script);
+    fixture.commit(script.append(4 * MIB));
+    fixture.assertReadsAnywhere(script);
+    fixture.crash();
+    fixture.assertReadsAnywhere(script);
   }
 
   @Test
-  void whatAnUnfinishedUnitLeftIsNeverSeenInALargeOne() throws Exception {
+  void bytesOfAnUnfinishedUnitAreNeverReadAfterALargeUnit() throws Exception {
     ChunkScript script = withLeftovers();
-    rig.commit(script.append(2 * MIB), script.append(50));
-    rig.assertReadsAnywhere(script);
-    rig.commit(script.append(4 * MIB));
-    rig.assertReadsAnywhere(script);
+    fixture.commit(script.append(2 * MIB), script.append(50));
+    fixture.assertReadsAnywhere(script);
+    fixture.commit(script.append(4 * MIB));
+    fixture.assertReadsAnywhere(script);
   }
 
   @Test
-  void aDroppedChunkComesBackAsAnother() throws Exception {
+  void aDroppedChunkCanBeRecreatedWithOtherBytes() throws Exception {
     ChunkScript dropped = withLeftovers();
-    rig.commit(new Change.Drop(dropped.chunk()));
-    assertTrue(rig.store().usage().usedBytes() < MIB, "its files are still there");
-    ChunkScript again = new ChunkScript(1);
-    rig.commit(again.create(), again.append(70));
-    rig.commit(again.append(3 * MIB));
-    rig.assertReadsAnywhere(again);
-    ChunkScript thrice = new ChunkScript(1);
-    rig.commit(new Change.Drop(again.chunk()), thrice.create(), thrice.append(2 * MIB, 4));
-    rig.assertReadsAnywhere(thrice);
-    rig.commit(thrice.append(2 * MIB));
-    rig.crash();
-    rig.assertReadsAnywhere(thrice);
+    fixture.commit(new Change.Drop(dropped.chunk()));
+    assertTrue(fixture.store().usage().usedBytes() < MIB, "its files are still there");
+    ChunkScript second = new ChunkScript(1);
+    fixture.commit(second.create(), second.append(70));
+    fixture.commit(second.append(3 * MIB));
+    fixture.assertReadsAnywhere(second);
+    ChunkScript third = new ChunkScript(1);
+    fixture.commit(new Change.Drop(second.chunk()), third.create(), third.append(2 * MIB, 4));
+    fixture.assertReadsAnywhere(third);
+    fixture.commit(third.append(2 * MIB));
+    fixture.crash();
+    fixture.assertReadsAnywhere(third);
   }
 }

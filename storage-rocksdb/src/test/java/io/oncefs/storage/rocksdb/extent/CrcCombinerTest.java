@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class CrcCombinerTest {
   @Test
-  void theCrcOfAllFollowsFromThoseOfTwoPartsAndTheOtherWayRound() {
+  void joinsAndSplitsTheCrcsOfTwoParts() {
     Random random = new Random(3);
     for (int i = 0; i < 1_000; i++) {
       byte[] bytes = new byte[random.nextInt(i < 900 ? 40 : 100_000)];

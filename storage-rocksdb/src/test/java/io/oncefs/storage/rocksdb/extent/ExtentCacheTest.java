@@ -16,7 +16,7 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Small reads of sealed chunks with large units: their extents stay in memory. */
+/**
+ * Tests the cache of extents, which serves small reads of sealed chunks that were written in large
+ * units.
+ */
 class ExtentCacheTest {
   private static final int MIB = 1 << 20;
 
@@ -52,8 +55,8 @@ class ExtentCacheTest {
   @BeforeEach
   void formatAndOpen() throws Exception {
     directory = temporary.resolve("store");
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
-    store = provider.open(directory, StoreRig.SETTINGS);
+    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    store = provider.open(directory, StoreFixture.SETTINGS);
   }
 
   @AfterEach
@@ -62,10 +65,10 @@ class ExtentCacheTest {
   }
 
   private void commit(Change... changes) throws StoreException {
-    store.commit(StoreRig.unit(changes));
+    store.commit(StoreFixture.unit(changes));
   }
 
-  /** Batches of these sizes, each pair of them in a unit of its own, sealed behind the last. */
+  /** Writes batches of these sizes, two per unit, and seals the chunk after the last. */
   private ChunkScript sealed(int... sizes) throws StoreException {
     ChunkScript script = new ChunkScript(1);
     commit(script.create());
@@ -89,27 +92,27 @@ class ExtentCacheTest {
   }
 
   @Test
-  void smallReadsFindWhatLargeUnitsLeft() throws Exception {
+  void smallReadsFindTheBytesOfLargeUnits() throws Exception {
     ChunkScript script = sealed(300_000, 17, 70, 900_001, 16_384, 300_000, 1, 2, MIB, 32_768);
     assertReadsAnywhere(script);
     script.assertHeldBy(store);
   }
 
   @Test
-  void aChunkThatComesBackIsReadAsItIsNow() throws Exception {
+  void aRecreatedChunkReturnsItsNewBytes() throws Exception {
     ChunkScript first = sealed(300_000, 300_000);
     assertReadsAnywhere(first);
     commit(new Change.Drop(first.chunk()));
     assertEquals(0, store.read(first.chunk(), 5, 10, 5).length());
-    ChunkScript again = sealed(100_000, 400_000, MIB, 5);
-    assertReadsAnywhere(again);
+    ChunkScript second = sealed(100_000, 400_000, MIB, 5);
+    assertReadsAnywhere(second);
   }
 
   @Test
-  void whatWasReadBesideADropIsNotFoundAfterIt() throws Exception {
+  void aReadConcurrentWithADropLeavesNoStaleExtents() throws Exception {
     sealed(300_000, 300_000);
-    AtomicBoolean over = new AtomicBoolean();
-    CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> readUntil(over));
+    AtomicBoolean stop = new AtomicBoolean();
+    CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> readUntil(stop));
     for (int i = 1; i <= 60; i++) {
       ChunkScript next = new ChunkScript(1);
       commit(new Change.Drop(next.chunk()));
@@ -118,13 +121,13 @@ class ExtentCacheTest {
       commit(next.sealAt(3));
       assertReadsAnywhere(next);
     }
-    over.set(true);
+    stop.set(true);
     reader.get();
   }
 
-  private void readUntil(AtomicBoolean over) {
+  private void readUntil(AtomicBoolean stop) {
     Random random = new Random(7);
-    while (!over.get()) {
+    while (!stop.get()) {
       int from = random.nextInt(590_000);
       try {
         store.read(new ChunkId(1), from, from + 5_000, 5_000);
@@ -135,7 +138,7 @@ class ExtentCacheTest {
   }
 
   @Test
-  void damageIsDamageAlsoWhereTheExtentIsInMemory() throws Exception {
+  void detectsDamageWithCachedExtents() throws Exception {
     ChunkScript script = sealed(300_000, 300_000);
     assertReadsAnywhere(script);
     Path file;
@@ -154,12 +157,12 @@ class ExtentCacheTest {
     assertEquals(4_000, store.read(script.chunk(), 59_000, 63_000, 4_000).length());
   }
 
-  /** What is kept when, told apart from what is read. */
+  /** Tests when extents are cached, separately from reading payload. */
   @Nested
-  class Keeping {
+  class Caching {
     private OpenedDatabase opened;
-    private ExtentCache kept;
-    private Runnable behindTheLookup = () -> {};
+    private ExtentCache cache;
+    private Runnable afterLookup = () -> {};
 
     @BeforeEach
     void open() throws Exception {
@@ -167,16 +170,16 @@ class ExtentCacheTest {
       ChunkScript open = new ChunkScript(2);
       commit(open.create(), open.append(400_000));
       store.close();
-      opened = OpenedDatabase.open(directory, StoreRig.SETTINGS);
+      opened = OpenedDatabase.open(directory, StoreFixture.SETTINGS);
       Database database = opened.database();
       ReplicaRows replicas = new ReplicaRows(database);
       ExtentRows rows = new ExtentRows(database);
-      kept =
+      cache =
           new ExtentCache(
               new ReplicaStates(database, replicas, opened.floor()),
               chunk -> {
                 ChunkExtents all = rows.all(chunk);
-                behindTheLookup.run();
+                afterLookup.run();
                 return all;
               },
               MIB);
@@ -189,45 +192,45 @@ class ExtentCacheTest {
 
     @Test
     void aSealedChunkIsLookedUpOnce() throws Exception {
-      ChunkExtents extents = asked(new ChunkId(1));
+      ChunkExtents extents = load(new ChunkId(1));
       assertNotNull(extents);
       assertEquals(2, extents.count());
-      assertSame(extents, kept.of(new ChunkId(1)));
-      kept.changed(new ChunkId(1));
-      assertNotSame(extents, asked(new ChunkId(1)));
+      assertSame(extents, cache.of(new ChunkId(1)));
+      cache.changed(new ChunkId(1));
+      assertNotSame(extents, load(new ChunkId(1)));
     }
 
-    /** As often as it takes until it is kept, if it may be. */
-    private ChunkExtents asked(ChunkId chunk) throws Exception {
-      ChunkExtents first = kept.of(chunk);
-      return first != null ? first : kept.of(chunk);
-    }
-
-    @Test
-    void whoAsksForTheFirstTimeSearchesForItself() throws Exception {
-      behindTheLookup = () -> fail("all rows are read");
-      assertNull(kept.of(new ChunkId(1)));
+    /** Looks the chunk up at most twice, because only a repeated lookup fills the cache. */
+    private ChunkExtents load(ChunkId chunk) throws Exception {
+      ChunkExtents first = cache.of(chunk);
+      return first != null ? first : cache.of(chunk);
     }
 
     @Test
-    void whatWasLookedUpBeforeAnErasureIsNotKeptAfterIt() throws Exception {
-      behindTheLookup = () -> kept.changed(new ChunkId(1));
-      ChunkExtents before = asked(new ChunkId(1));
+    void theFirstLookupDoesNotLoadAllExtents() throws Exception {
+      afterLookup = () -> fail("all rows are read");
+      assertNull(cache.of(new ChunkId(1)));
+    }
+
+    @Test
+    void extentsInvalidatedDuringALoadAreNotCached() throws Exception {
+      afterLookup = () -> cache.changed(new ChunkId(1));
+      ChunkExtents before = load(new ChunkId(1));
       assertNotNull(before);
-      behindTheLookup = () -> {};
-      assertNotSame(before, asked(new ChunkId(1)));
+      afterLookup = () -> {};
+      assertNotSame(before, load(new ChunkId(1)));
     }
 
     @Test
-    void whatMayGrowIsNotKept() throws Exception {
-      assertNull(asked(new ChunkId(2)));
-      assertNull(asked(new ChunkId(3)));
+    void openAndUnknownChunksAreNotCached() throws Exception {
+      assertNull(load(new ChunkId(2)));
+      assertNull(load(new ChunkId(3)));
     }
   }
 
-  /** The list of extents itself. */
+  /** Tests the list of extents. */
   @Nested
-  class Lists {
+  class ExtentList {
     private final ChunkExtents extents = new ChunkExtents();
 
     private Extent extent(int length) {
@@ -235,7 +238,7 @@ class ExtentCacheTest {
     }
 
     @Test
-    void theLastThatBeginsBeforeAnOffset() {
+    void floorFindsTheLastExtentAtOrBeforeAnOffset() {
       assertEquals(-1, extents.floor(7));
       for (int i = 0; i < 40; i++) {
         assertTrue(extents.add(10 + 5L * i, extent(5)));
@@ -248,7 +251,7 @@ class ExtentCacheTest {
     }
 
     @Test
-    void moreThanAreKeptAreNone() {
+    void exceedingTheLimitEmptiesTheList() {
       for (int i = 0; i < ChunkExtents.COUNT_MAX; i++) {
         assertTrue(extents.add(i, extent(1)));
       }

@@ -14,7 +14,7 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileRun;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bytes that are read from where they lie. */
+/** Tests lending runs of a chunk file for zero-copy reads. */
 class ZeroCopyReaderTest {
   private static final int MIB = 1 << 20;
 
@@ -40,8 +40,8 @@ class ZeroCopyReaderTest {
 
   @BeforeEach
   void formatAndOpen() throws Exception {
-    provider.format(directory(), StoreRig.CLUSTER, StoreRig.STORE);
-    store = provider.open(directory(), StoreRig.SETTINGS);
+    provider.format(directory(), StoreFixture.CLUSTER, StoreFixture.STORE);
+    store = provider.open(directory(), StoreFixture.SETTINGS);
     commit(script.create());
   }
 
@@ -55,10 +55,10 @@ class ZeroCopyReaderTest {
   }
 
   private void commit(Change... changes) throws StoreException {
-    store.commit(StoreRig.unit(changes));
+    store.commit(StoreFixture.unit(changes));
   }
 
-  /** Where the chunk's bytes lie is known from the first read of them. */
+  /** Reads one byte, because the store lends from a chunk file only after a first read. */
   private void readOnce(int from) throws StoreException {
     assertTrue(store.read(script.chunk(), from, from + 1, 1).length() == 1);
   }
@@ -77,7 +77,7 @@ class ZeroCopyReaderTest {
   }
 
   @Test
-  void anyRunOfBytesIsLentAsFarAsItLiesTogether() throws Exception {
+  void lendsAnyRangeAsFarAsItIsContiguous() throws Exception {
     commit(script.append(MIB, 77, 300_000), script.append(5));
     int unit = script.bytes().length;
     commit(script.append(MIB));
@@ -91,7 +91,7 @@ class ZeroCopyReaderTest {
         assertLends(from, Math.min(max, limit - from), run);
       }
     }
-    // The next unit begins at a whole block.
+    // The next unit starts at a block boundary, so the run ends before it.
     try (FileRun run = lend(unit - 9, unit + 9, 99)) {
       assertLends(unit - 9, 9, run);
     }
@@ -121,7 +121,7 @@ class ZeroCopyReaderTest {
   }
 
   @Test
-  void whatLiesInNoFileIsToBeRead() throws Exception {
+  void doesNotLendBytesOutsideTheChunkFile() throws Exception {
     commit(script.append(70_000));
     readOnce(0);
     assertNull(lend(0, 70_000, 70_000));
@@ -136,15 +136,15 @@ class ZeroCopyReaderTest {
   }
 
   @Test
-  void whoReceivesDamagedBytesSeesIt() throws Exception {
+  void theReceiverCanDetectDamagedBytes() throws Exception {
     commit(script.append(MIB));
     readOnce(0);
     Path file = directory().resolve(ChunkFiles.DIRECTORY).resolve("0000000000000001.bytes");
     try (RandomAccessFile damage = new RandomAccessFile(file.toFile(), "rw")) {
       damage.seek(500_000);
-      int was = damage.read();
+      int original = damage.read();
       damage.seek(500_000);
-      damage.write(was ^ 1);
+      damage.write(original ^ 1);
     }
     try (FileRun run = lend(0, MIB, MIB)) {
       ByteBuffer bytes = ByteBuffer.allocate(MIB);
@@ -152,7 +152,7 @@ class ZeroCopyReaderTest {
       assertNotEquals(Slice.of(bytes.array()).crc32c(), run.crc32c());
       assertEquals(Slice.of(script.bytes()).crc32c(), run.crc32c());
     }
-    assertNull(lend(499_999, MIB, 1), "the piece it is in is damaged");
+    assertNull(lend(499_999, MIB, 1), "the byte is in a damaged piece");
     assertThrows(StoreDamaged.class, () -> store.read(script.chunk(), 0, MIB, MIB));
     try (FileRun run = lend(0, MIB, 400_000)) {
       assertLends(0, 400_000, run);
@@ -160,7 +160,7 @@ class ZeroCopyReaderTest {
   }
 
   @Test
-  void whatIsLentIsThereUntilItIsGivenBack() throws Exception {
+  void aRunStaysReadableUntilItIsClosed() throws Exception {
     commit(script.append(MIB));
     readOnce(0);
     FileRun first = lend(0, MIB, MIB);

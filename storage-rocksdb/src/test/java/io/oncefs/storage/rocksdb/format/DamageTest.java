@@ -13,7 +13,7 @@ import io.oncefs.chunk.store.ReadFailed;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoreFailed;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.StoredReplica.Phase;
@@ -45,7 +45,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Files that are not what was written: refused, or right as far as they go, never wrong. */
+/**
+ * Tests damaged files. The store must refuse them or return a correct prefix, and never wrong data.
+ */
 @Tag("long")
 class DamageTest {
   private static final int UNITS = 12;
@@ -57,15 +59,15 @@ class DamageTest {
 
   @BeforeEach
   void formatAndOpen() throws Exception {
-    provider.format(directory(), StoreRig.CLUSTER, StoreRig.STORE);
-    running = provider.open(directory(), StoreRig.SETTINGS);
+    provider.format(directory(), StoreFixture.CLUSTER, StoreFixture.STORE);
+    running = provider.open(directory(), StoreFixture.SETTINGS);
     commit(chunks.get(0).create(), chunks.get(1).create());
     for (int i = 1; i < UNITS; i++) {
       commit(chunks.get(0).append(i * 100), chunks.get(1).append(size(i), 5));
     }
   }
 
-  /** One unit is a bulk one, some have a blob. */
+  /** Returns a unit's payload size. One unit goes to the chunk file, and some go to blob files. */
   private static int size(int unit) {
     return unit == 6 ? 2_200_000 : unit % 4 == 0 ? 90_000 : 10;
   }
@@ -80,41 +82,41 @@ class DamageTest {
   }
 
   private void commit(Change... changes) throws StoreException {
-    running.commit(StoreRig.unit(changes));
+    running.commit(StoreFixture.unit(changes));
   }
 
   /** Moves everything from the journal into table and blob files. */
   private void flush() throws StoreException {
-    ChunkScript passing = new ChunkScript(9);
-    commit(passing.create());
-    commit(new Change.Drop(passing.chunk()));
+    ChunkScript dropped = new ChunkScript(9);
+    commit(dropped.create());
+    commit(new Change.Drop(dropped.chunk()));
     running.reclaim();
   }
 
   @Test
-  void aFlippedBitInTheJournalIsNoticedOrCutsItsEnd() throws Exception {
+  void aFlippedBitInTheJournalIsDetectedOrTruncatesIt() throws Exception {
     int refused = flipBits(Journal.SUFFIX, 40);
     assertTrue(refused >= 25, refused + " of 40 images were refused; others hit padding");
   }
 
   @Test
-  void aFlippedBitInATableOrBlobFileNeverShows() throws Exception {
-    // A start makes rows and blobs of the small payload that is in the journal only.
+  void aFlippedBitInATableOrBlobFileNeverGivesWrongData() throws Exception {
+    // A restart writes the small payload from the journal into rows and blobs.
     running.close();
-    running = provider.open(directory(), StoreRig.SETTINGS);
+    running = provider.open(directory(), StoreFixture.SETTINGS);
     flush();
     flipBits(".sst", 30);
     flipBits(".blob", 20);
   }
 
   @Test
-  void aFlippedBitInAChunksFileIsNoticed() throws Exception {
+  void detectsAFlippedBitInAChunkFile() throws Exception {
     int noticed = flipBits(ChunkFiles.SUFFIX, 20);
-    assertTrue(noticed >= 19, noticed + " of 20; what is behind the last byte pads a block");
+    assertTrue(noticed >= 19, noticed + " of 20; the others hit padding");
   }
 
   @Test
-  void aChunksFileThatIsGoneIsNoticed() throws Exception {
+  void detectsAMissingChunkFile() throws Exception {
     running.close();
     for (Path each : DirectoryImage.sizes(directory()).keySet()) {
       if (each.toString().endsWith(ChunkFiles.SUFFIX)) {
@@ -124,11 +126,11 @@ class DamageTest {
     assertThrows(StoreDamaged.class, () -> unitsIn(directory()));
   }
 
-  /** As when too many are open. */
+  /** This happens, for example, when too many files are open. */
   @Test
-  void aChunksFileThatCannotBeOpenedNowIsNotDamaged() throws Exception {
+  void aTransientFailureToOpenAChunkFileIsNotDamage() throws Exception {
     running.close();
-    running = provider.open(directory(), StoreRig.SETTINGS);
+    running = provider.open(directory(), StoreFixture.SETTINGS);
     ChunkScript bulk = chunks.get(1);
     long offset = bulk.positionAt(6).length();
     Path file =
@@ -138,7 +140,7 @@ class DamageTest {
             .orElseThrow();
     Path aside = temporary.resolve("aside");
     Files.move(file, aside);
-    // One that leads to itself is there, and does not open.
+    // A link to itself exists but cannot be opened.
     Files.createSymbolicLink(file, file);
     assertThrows(ReadFailed.class, () -> running.read(bulk.chunk(), offset, offset + 9, 9));
     Files.delete(file);
@@ -146,7 +148,7 @@ class DamageTest {
     bulk.assertHeldBy(running);
   }
 
-  /** The one before it ends as if nothing had followed. */
+  /** The previous segment looks like a valid end of the journal. */
   @Test
   void aJournalWithoutItsNewestFileIsRefused() throws Exception {
     ChunkScript script = new ChunkScript(3);
@@ -157,27 +159,27 @@ class DamageTest {
     }
     running.close();
     Files.delete(JournalImage.of(directory()).file());
-    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));
-    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));
+    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreFixture.SETTINGS));
+    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreFixture.SETTINGS));
   }
 
-  /** Its bytes are not found any more, and their space is not; all else is. */
+  /** Only the bytes of the chunk with the damaged extent become unreadable. */
   @Test
-  void whereOneChunksBytesLieMayBeDamagedAndTheStoreOpens() throws Exception {
+  void opensWithADamagedExtentRow() throws Exception {
     ChunkScript bulk = chunks.get(1);
     int offset = (int) bulk.positionAt(6).length();
-    int check =
+    int checksum =
         Pieces.crc(bulk.chunk(), offset, bulk.bytes(), offset, Pieces.BYTES_MAX, new Scratch());
     flush();
     running.close();
-    flipWhere(ByteBuffer.allocate(4).putInt(check).array());
-    running = provider.open(directory(), StoreRig.SETTINGS);
+    flipWhere(ByteBuffer.allocate(4).putInt(checksum).array());
+    running = provider.open(directory(), StoreFixture.SETTINGS);
     chunks.get(0).assertHeldBy(running);
     assertThrows(StoreDamaged.class, () -> running.read(bulk.chunk(), offset, offset + 9, 9));
     commit(new Change.Drop(bulk.chunk()));
   }
 
-  /** The rows of all replicas lie in one block of a table, and nobody has read it yet. */
+  /** Damages the table block that holds the states of all replicas, before it is first read. */
   private ChunkScript withADamagedState() throws Exception {
     ChunkScript sealed = new ChunkScript(4);
     commit(sealed.create(), sealed.append(500));
@@ -187,7 +189,7 @@ class DamageTest {
     return sealed;
   }
 
-  private List<ChunkId> scrubbed() {
+  private List<ChunkId> scrub() {
     SimScheduler scheduler = new SimScheduler(1);
     SimHost host = new SimHost(scheduler, new FailOnFault());
     List<ChunkId> damaged = new ArrayList<>();
@@ -196,11 +198,11 @@ class DamageTest {
     return damaged;
   }
 
-  /** The block does not say whose they were. */
+  /** A damaged block does not reveal which replicas' states it held. */
   @Test
-  void allReplicasWhoseStatesAreDamagedAreFoundByName() throws Exception {
+  void theScrubReportsEveryReplicaInADamagedBlock() throws Exception {
     withADamagedState();
-    assertEquals(List.of(new ChunkId(1), new ChunkId(2), new ChunkId(4)), scrubbed());
+    assertEquals(List.of(new ChunkId(1), new ChunkId(2), new ChunkId(4)), scrub());
   }
 
   @Test
@@ -217,11 +219,11 @@ class DamageTest {
     commit(copy.beginCopy(), copy.append(700));
     commit(copy.sealAt(2));
     copy.assertHeldBy(running);
-    assertEquals(List.of(new ChunkId(1), new ChunkId(2)), scrubbed());
+    assertEquals(List.of(new ChunkId(1), new ChunkId(2)), scrub());
   }
 
   @Test
-  void aStoreThatMetDamageWhileItMergedTablesIsNotOpenedAgain() throws Exception {
+  void refusesToOpenAfterACompactionFoundDamage() throws Exception {
     ChunkScript good = new ChunkScript(3);
     ChunkScript bad = new ChunkScript(4);
     commit(good.create(), bad.create());
@@ -230,30 +232,30 @@ class DamageTest {
     }
     commit(good.sealAt(101), bad.sealAt(101));
     running.close();
-    // A start writes tables of all that the journal has.
-    provider.open(directory(), StoreRig.SETTINGS).close();
+    // A restart writes everything in the journal to tables.
+    provider.open(directory(), StoreFixture.SETTINGS).close();
     flipWhere(Arrays.copyOfRange(bad.bytes(), 30_000, 30_016));
-    running = provider.open(directory(), StoreRig.SETTINGS);
+    running = provider.open(directory(), StoreFixture.SETTINGS);
     commit(new Change.Drop(bad.chunk()));
     assertThrows(StoreFailed.class, running::reclaim);
     running.close();
     StoreUnusable refused =
-        assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));
+        assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreFixture.SETTINGS));
     assertTrue(
         String.valueOf(refused.getMessage()).contains("oncefs format chunkserver"),
         refused.getMessage());
   }
 
-  /** What RocksDB says when a merge meets a bad block of the disk, and when a sync fails. */
+  /** Uses RocksDB's messages for a failed sync and for a bad disk block during a compaction. */
   @Test
-  void aBlockThatTheDiskDoesNotGiveBackIsDamageAndAFailedSyncIsNot() throws Exception {
+  void anUnreadableBlockIsDamageButAFailedSyncIsNot() throws Exception {
     running.close();
     DamageMarker.write(directory(), ioError("While fsync: /s/db/000031.sst: Input/output error"));
-    provider.open(directory(), StoreRig.SETTINGS).close();
+    provider.open(directory(), StoreFixture.SETTINGS).close();
     DamageMarker.write(
         directory(),
         ioError("While pread offset 1046189 len 16095: /s/db/000028.sst: Input/output error"));
-    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));
+    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreFixture.SETTINGS));
   }
 
   private static RocksDBException ioError(String message) {
@@ -277,7 +279,7 @@ class DamageTest {
   }
 
   @Test
-  void aFlippedBitInAnyOtherFileNeverShows() throws Exception {
+  void aFlippedBitInAnyFileNeverGivesWrongData() throws Exception {
     flush();
     flipBits("", 40);
   }
@@ -319,7 +321,7 @@ class DamageTest {
    * Opens the image and checks that it holds a prefix of the units, each whole; returns how many.
    */
   private int unitsIn(Path image) throws StoreException {
-    try (ChunkStore store = provider.open(image, StoreRig.SETTINGS)) {
+    try (ChunkStore store = provider.open(image, StoreFixture.SETTINGS)) {
       ChunkScript first = new ChunkScript(1);
       ChunkScript second = new ChunkScript(2);
       var state = store.replica(new ChunkId(1));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -23,7 +23,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.WriteBatch;
 
-/** Rows on their way to RocksDB. */
+/** Tests the encoding of row batches, and the deferred writing of their rows to RocksDB. */
 class RowBatchTest {
   private static final ChunkId CHUNK = new ChunkId(258);
 
@@ -31,16 +31,16 @@ class RowBatchTest {
   private OpenedDatabase opened;
   private Database database;
 
-  /** Asked for before anything is written: it shows what RocksDB has been given. */
-  private ColumnFamilyHandle given;
+  /** A handle obtained before any write. Reading through it does not flush the deferred rows. */
+  private ColumnFamilyHandle rawBatches;
 
   @BeforeEach
   void open() throws Exception {
     Path directory = temporary.resolve("store");
-    new RocksStoreProvider().format(directory, StoreRig.CLUSTER, StoreRig.STORE);
-    opened = OpenedDatabase.open(directory, StoreRig.SETTINGS);
+    new RocksStoreProvider().format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    opened = OpenedDatabase.open(directory, StoreFixture.SETTINGS);
     database = opened.database();
-    given = database.batches();
+    rawBatches = database.batches();
   }
 
   @AfterEach
@@ -59,54 +59,54 @@ class RowBatchTest {
   }
 
   @Test
-  void theyHaveTheFormThatRocksDbWouldLogThemIn() throws Exception {
+  void matchesTheEncodingOfARocksDbWriteBatch() throws Exception {
     Slice payload = Slice.of(new byte[3 * Pieces.BYTES_MAX + 200]);
     new Random(5).nextBytes(payload.array());
     RowBatch later = database.newBatch();
     later.delete(ColumnFamily.REPLICAS, key(2));
     later.deleteRange(ColumnFamily.BULK, key(3), key(4));
-    RowBatch ours = database.newBatch();
-    ours.put(ColumnFamily.BATCHES, key(1), new byte[300]);
-    ours.addAll(later);
-    ours.putPayload(CHUNK, 77, payload, new Scratch());
+    RowBatch actual = database.newBatch();
+    actual.put(ColumnFamily.BATCHES, key(1), new byte[300]);
+    actual.addAll(later);
+    actual.putPayload(CHUNK, 77, payload, new Scratch());
 
-    try (WriteBatch theirs = new WriteBatch()) {
-      theirs.put(database.batches(), key(1), new byte[300]);
-      theirs.delete(database.replicas(), key(2));
-      theirs.deleteRange(database.bulk(), key(3), key(4));
+    try (WriteBatch expected = new WriteBatch()) {
+      expected.put(database.batches(), key(1), new byte[300]);
+      expected.delete(database.replicas(), key(2));
+      expected.deleteRange(database.bulk(), key(3), key(4));
       for (int at = 0; at < payload.length(); at += Pieces.BYTES_MAX) {
         int count = Math.min(Pieces.BYTES_MAX, payload.length() - at);
         int crc = Pieces.crc(CHUNK, 77 + at, payload.array(), at, count, new Scratch());
         ByteBuffer piece = ByteBuffer.allocate(count + Pieces.CRC_BYTES);
         piece.put(payload.array(), at, count).putInt(crc);
-        theirs.put(database.pieces(), key(77 + at), piece.array());
+        expected.put(database.pieces(), key(77 + at), piece.array());
       }
-      assertArrayEquals(theirs.data(), ours.bytes().toBytes());
+      assertArrayEquals(expected.data(), actual.bytes().toBytes());
     }
   }
 
   @Test
-  void rowsOfBatchesWaitUntilSomebodyReadsThem() throws Exception {
+  void defersBatchRowsUntilTheyAreRead() throws Exception {
     writeBatch(1, 10);
 
-    assertNull(database.rocks().get(given, key(1)));
+    assertNull(database.rocks().get(rawBatches, key(1)));
     assertNotNull(database.rocks().get(database.batches(), key(1)));
   }
 
   @Test
-  void onlySoManyRowsAndBytesWait() throws Exception {
+  void limitsTheDeferredRowsAndBytes() throws Exception {
     for (int lsn = 1; lsn <= DeferredIndexWrites.ROWS_MAX; lsn++) {
       writeBatch(lsn, 10);
     }
-    assertNotNull(database.rocks().get(given, key(DeferredIndexWrites.ROWS_MAX)));
+    assertNotNull(database.rocks().get(rawBatches, key(DeferredIndexWrites.ROWS_MAX)));
 
     writeBatch(100, DeferredIndexWrites.BYTES_MAX / 2);
     writeBatch(101, DeferredIndexWrites.BYTES_MAX / 2);
-    assertNotNull(database.rocks().get(given, key(101)));
+    assertNotNull(database.rocks().get(rawBatches, key(101)));
   }
 
   @Test
-  void aRowThatWaitedDoesNotComeBackBehindItsDeletion() throws Exception {
+  void aDeferredRowDoesNotReappearAfterItsDeletion() throws Exception {
     writeBatch(1, 10);
     RowBatch erasure = database.newBatch();
     erasure.deleteRange(ColumnFamily.BATCHES, key(0), key(9));
@@ -116,17 +116,17 @@ class RowBatchTest {
     assertNull(database.rocks().get(database.batches(), key(1)));
   }
 
-  /** The journal is overwritten once they are written. */
+  /** The journal may be overwritten after a flush, so the flush must include the deferred rows. */
   @Test
-  void tablesHaveTheRowsThatWaited() throws Exception {
+  void aFlushIncludesDeferredRows() throws Exception {
     writeBatch(1, 10);
 
     try (FlushOptions awaited = new FlushOptions().setWaitForFlush(true)) {
       database.flush(awaited);
     }
 
-    assertNotNull(database.rocks().get(given, key(1)));
+    assertNotNull(database.rocks().get(rawBatches, key(1)));
     assertEquals(
-        0, database.rocks().getLongProperty(given, "rocksdb.num-entries-active-mem-table"));
+        0, database.rocks().getLongProperty(rawBatches, "rocksdb.num-entries-active-mem-table"));
   }
 }

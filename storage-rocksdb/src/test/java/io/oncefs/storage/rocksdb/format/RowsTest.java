@@ -86,7 +86,7 @@ class RowsTest {
   }
 
   @Test
-  void anyNumberComesBack() throws Exception {
+  void numbersRoundTrip() throws Exception {
     long[] numbers = {0, 1, 127, 128, -1, Long.MIN_VALUE, Long.MAX_VALUE, 1L << 56, -300};
     RowWriter row = new RowWriter(3);
     for (long each : numbers) {
@@ -103,7 +103,7 @@ class RowsTest {
   }
 
   @Test
-  void aRowThatIsChangedMovedOrOfALaterVersionIsBroken() throws Exception {
+  void refusesAChangedMovedOrNewerRow() throws Exception {
     byte[] row = example().row(KEY);
     for (int bit = 0; bit < row.length * 8; bit++) {
       byte[] flipped = row.clone();
@@ -120,9 +120,9 @@ class RowsTest {
     assertEquals("row version 2, this release knows 1", broken.getMessage());
   }
 
-  /** Rows whose checksum holds and whose content is nonsense: refused, with nothing else thrown. */
+  /** A row with a valid checksum and random content must parse or throw {@code CorruptRow}. */
   @Test
-  void nonsenseIsBrokenOrHarmless() {
+  void randomContentThrowsOnlyCorruptRow() {
     Random random = new Random(5);
     byte[] valid = example().row(KEY);
     for (int i = 0; i < 20_000; i++) {
@@ -155,7 +155,7 @@ class RowsTest {
   }
 
   @Test
-  void aStateComesBack() throws Exception {
+  void aStateRoundTrips() throws Exception {
     byte[] key = Keys.state(CHUNK);
     StateRow sealed = new StateRow(Phase.SEALED, new Position(9, 1 << 20, new Digest(-1)), 9);
     assertEquals(sealed, StateRow.read(key, sealed.row(key)));

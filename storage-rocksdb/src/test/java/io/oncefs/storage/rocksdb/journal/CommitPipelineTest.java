@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.store.StoreFailed;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
@@ -32,9 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 
-/** What a failure of the disk leaves behind. */
+/** Tests the commit pipeline when the disk fails or hangs. */
 class CommitPipelineTest {
-  /** As little memory as a store takes: a segment of its journal has room for one such batch. */
+  /**
+   * Uses the minimum memory, so that a journal segment holds only one batch of {@code BATCH_BYTES}.
+   */
   private static final StoreSettings SETTINGS = new StoreSettings(0, 0, 0);
 
   private static final int BATCH_BYTES = 600 << 10;
@@ -45,12 +47,12 @@ class CommitPipelineTest {
   @BeforeEach
   void format() throws Exception {
     directory = temporary.resolve("store");
-    new RocksStoreProvider().format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    new RocksStoreProvider().format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
   }
 
-  /** Others wait for their turn while one of them meets the failure. */
+  /** Other commits may already be queued when one of them fails. */
   @Test
-  void nothingIsCommittedBehindAHeadThatCouldNotBeWritten() throws Exception {
+  void commitsNothingAfterASegmentHeaderFailsToWrite() throws Exception {
     try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS)) {
       for (int i = 0; i < 3; i++) {
         put(opened, i);
@@ -73,7 +75,7 @@ class CommitPipelineTest {
   }
 
   @Test
-  void nothingIsCommittedBehindABatchThatFoundNoMemory() throws Exception {
+  void commitsNothingAfterRunningOutOfMemory() throws Exception {
     try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS)) {
       RowBatch batch = opened.database().newBatch();
       CommitPipeline.RemainingPayload starved =
@@ -87,17 +89,20 @@ class CommitPipelineTest {
     }
   }
 
-  /** Nothing else would tell them: every write comes behind their wait. */
+  /**
+   * The waiter cannot learn of the failure from a write, because all its writes come after the
+   * wait.
+   */
   @Test
-  void whoWaitsForTablesHearsThatNoneCanBeWritten() throws Exception {
+  void aFailedFlushEndsTheWaitForJournalRoom() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 64)) {
       Path store = disk.path().resolve("store");
-      new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
+      new RocksStoreProvider().format(store, StoreFixture.CLUSTER, StoreFixture.STORE);
       try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS)) {
         CommitPipeline commits = opened.commits();
         commits.beforeFlush(() -> {});
         for (int i = 0; i < 16; i++) {
-          logMore(opened, i);
+          commitToJournal(opened, i);
         }
         disk.fill();
         commits.flush(commits.current());
@@ -108,15 +113,15 @@ class CommitPipelineTest {
   }
 
   @Test
-  void whenAReaderHasMetAStoppedRocksDbTheNextCommitFails() throws Exception {
+  void aCommitFailsAfterAReaderFindsRocksDbStopped() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 64)) {
       Path store = disk.path().resolve("store");
-      new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
+      new RocksStoreProvider().format(store, StoreFixture.CLUSTER, StoreFixture.STORE);
       try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS);
           FlushOptions awaited = new FlushOptions().setWaitForFlush(true)) {
         opened.commits().beforeFlush(() -> {});
         for (int i = 0; i < 16; i++) {
-          logMore(opened, i);
+          commitToJournal(opened, i);
         }
         disk.fill();
         assertThrows(RocksDBException.class, () -> opened.database().flush(awaited));
@@ -130,7 +135,7 @@ class CommitPipelineTest {
     }
   }
 
-  /** Who watches the server asks when the disk hangs, too. */
+  /** Monitoring must also work while the disk hangs. */
   @Test
   void statisticsDoNotWaitForAWrite() throws Exception {
     try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS);
@@ -169,10 +174,11 @@ class CommitPipelineTest {
     }
   }
 
-  /** A batch that takes more of the journal than of tables, as small ones do. */
-  private static void logMore(OpenedDatabase opened, int number) throws Exception {
+  /** Commits a batch that takes more space in the journal than in tables, as small appends do. */
+  private static void commitToJournal(OpenedDatabase opened, int number) throws Exception {
     RowBatch batch = opened.database().newBatch();
-    // Less than RocksDB writes to tables on its own, and more than its old log gives free.
+    // These rows are too small to trigger a flush, but need more space than RocksDB's old log
+    // frees.
     batch.put(ColumnFamily.BATCHES, key(number), new byte[55_000]);
     batch.put(ColumnFamily.PIECES, key(number), new byte[55_000]);
     opened.commits().commit(batch, Slice.of(new byte[BATCH_BYTES]), () -> {});

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The journal of a store that nobody has open, record by record. */
+/** Inspects and damages the records of a journal segment on disk. */
 public final class JournalImage {
   private final Path file;
   private final List<Long> records = new ArrayList<>();
@@ -19,7 +19,7 @@ public final class JournalImage {
     this.file = file;
   }
 
-  /** The segment that was written to last. */
+  /** Returns the store's newest segment. */
   public static JournalImage of(Path store) throws IOException {
     JournalImage last = null;
     long lastNumber = -1;
@@ -28,14 +28,14 @@ public final class JournalImage {
         if (segment.header().number() > lastNumber) {
           lastNumber = segment.header().number();
           last = new JournalImage(each);
-          last.find(segment);
+          last.scanRecords(segment);
         }
       }
     }
     return java.util.Objects.requireNonNull(last);
   }
 
-  private void find(Segment segment) throws IOException {
+  private void scanRecords(Segment segment) throws IOException {
     end = Segment.RECORDS_AT;
     Segment.Entry found = segment.recordAt(end);
     while (found != null) {
@@ -49,17 +49,17 @@ public final class JournalImage {
     return file;
   }
 
-  /** Where each record begins. */
+  /** Returns the offset of each record. */
   List<Long> records() {
     return records;
   }
 
-  /** Where the last record ends. */
+  /** Returns the offset at which the last record ends. */
   public long end() {
     return end;
   }
 
-  /** From somewhere on nothing was written. */
+  /** Zeroes the records from a random offset on, as if they had never been written. */
   public void tear(Random random) throws IOException {
     if (records.isEmpty()) {
       return;
@@ -67,7 +67,7 @@ public final class JournalImage {
     clear(Segment.RECORDS_AT + random.nextLong(end - Segment.RECORDS_AT));
   }
 
-  /** The last record was never written. */
+  /** Zeroes the last record, as if it had never been written. */
   public void dropLast() throws IOException {
     clear(records.get(records.size() - 1));
   }
@@ -83,9 +83,9 @@ public final class JournalImage {
   public static void flip(Path file, long at, int bit) throws IOException {
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       bytes.seek(at);
-      int was = bytes.read();
+      int original = bytes.read();
       bytes.seek(at);
-      bytes.write(was ^ bit);
+      bytes.write(original ^ bit);
     }
   }
 }

@@ -29,7 +29,7 @@ class JournalMutationTest {
   }
 
   @Test
-  void journalRecords() throws Exception {
+  void replaysOnlyAPrefixOfTheWrittenRecords() throws Exception {
     List<Slice> written = new ArrayList<>();
     SplittableRandom random = new SplittableRandom(1);
     try (Journal journal =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-/** What a start finds of what was made durable before. */
+/** Tests which records recovery replays, and which damage it refuses. */
 class JournalTest {
   private static final Id128 STORE = new Id128(3, 4);
   private static final long SEGMENT_BYTES = 128 << 10;
@@ -59,7 +59,7 @@ class JournalTest {
   }
 
   @Test
-  void recordsOfAnySizeComeBackInOrder() throws Exception {
+  void replaysRecordsOfAnySizeInOrder() throws Exception {
     try (Journal journal = open()) {
       List<byte[]> written =
           append(journal, 1, 0, 4_072, 4_073, 100_000, 60_000, 1_000_000, 5, 300_000, 262_120);
@@ -69,7 +69,7 @@ class JournalTest {
   }
 
   @Test
-  void whatIsSafeElsewhereIsOverwrittenAndDoesNotComeBack() throws Exception {
+  void reusesRetiredSegmentsAndDoesNotReplayThem() throws Exception {
     try (Journal journal = open()) {
       append(journal, 100_000, 100_000, 100_000);
       long files = DirectoryImage.sizes(directory).size();
@@ -87,7 +87,7 @@ class JournalTest {
   }
 
   @Test
-  void aNewStartBeginsAnew() throws Exception {
+  void doesNotReplayRecordsFromBeforeTheLastStart() throws Exception {
     try (Journal journal = open()) {
       append(journal, 10, 20);
     }
@@ -101,7 +101,7 @@ class JournalTest {
   }
 
   @Test
-  void aTornEndIsCut() throws Exception {
+  void dropsATornLastRecord() throws Exception {
     List<byte[]> written;
     try (Journal journal = open()) {
       written = append(journal, 10, 5_000, 20_000);
@@ -136,7 +136,7 @@ class JournalTest {
   }
 
   @Test
-  void aBrokenHeadIsRefused() throws Exception {
+  void aDamagedHeaderIsRefusedOrHarmless() throws Exception {
     try (Journal journal = open()) {
       append(journal, 10);
     }
@@ -157,7 +157,7 @@ class JournalTest {
   }
 
   @Test
-  void aMissingPartIsRefused() throws Exception {
+  void aMissingSegmentIsRefused() throws Exception {
     try (Journal journal = open()) {
       append(journal, 100_000, 100_000, 100_000);
     }
@@ -171,15 +171,17 @@ class JournalTest {
     assertThrows(CorruptRow.class, this::recover);
   }
 
-  /** The process ends half way, and nothing of what went is missed. */
+  /**
+   * Recovery deletes replayed segments and is killed halfway. The next recovery must not miss them.
+   */
   @Test
-  void whatIsSafeElsewhereMayGoWhileTheRestIsReplayed() throws Exception {
+  void recoveryMayDeleteFlushedSegmentsDuringReplay() throws Exception {
     List<byte[]> written;
     try (Journal journal = open()) {
       written = append(journal, 100_000, 100_000, 100_000, 100_000);
     }
     found.clear();
-    JournalRecovery.Flush endsAtTheThird =
+    JournalRecovery.Flush failsAtTheThird =
         () -> {
           if (found.size() == 3) {
             throw new RocksDBException("killed");
@@ -187,7 +189,7 @@ class JournalTest {
         };
     assertThrows(
         RocksDBException.class,
-        () -> JournalRecovery.run(directory, STORE, 4, found::add, endsAtTheThird, true));
+        () -> JournalRecovery.run(directory, STORE, 4, found::add, failsAtTheThird, true));
     assertEquals(2, DirectoryImage.sizes(directory).size());
     for (int head = 0; head < 2; head++) {
       long at = (long) head * Segment.BLOCK_BYTES + 20;
@@ -204,9 +206,9 @@ class JournalTest {
     assertFound(written.subList(3, 4));
   }
 
-  /** It is not forgotten because what lies behind it is needed only. */
+  /** The damage must be reported every time, even though only later segments are needed. */
   @Test
-  void aBrokenEndOfASegmentIsRefusedAgainAndAgain() throws Exception {
+  void aDamagedEndOfAnOlderSegmentIsRefusedAtEveryStart() throws Exception {
     try (Journal journal = open()) {
       append(journal, 100_000, 100_000, 100_000);
     }
@@ -234,16 +236,16 @@ class JournalTest {
         () -> JournalRecovery.run(directory, new Id128(9, 9), 0, found::add, () -> {}, false));
   }
 
-  /** A client chooses what lies at the blocks of a file; another life begins in it later. */
+  /** A client controls the payload bytes in a segment's file, and the file is later reused. */
   @Test
-  void whatIsAppendedIsNotTakenForRecords() throws Exception {
+  void payloadIsNeverMistakenForRecords() throws Exception {
     List<byte[]> written;
     try (Journal journal = open()) {
       long secret;
       try (Segment first = Segment.open(onlyFile())) {
         secret = first.header().secret();
       }
-      journal.append(Slice.of(likeRecords(3, secret, 4)));
+      journal.append(Slice.of(forgedRecords(3, secret, 4)));
       written = append(journal, 100_000);
       journal.retireBelow(journal.current());
       written.addAll(append(journal, 30_000));
@@ -253,8 +255,11 @@ class JournalTest {
     assertFound(written);
   }
 
-  /** Content with an intact, empty record of such a life at every block but the first ones. */
-  private static byte[] likeRecords(long number, long secret, long sequence) {
+  /**
+   * Returns content that forges a valid empty record of this segment at every block but the first
+   * few.
+   */
+  private static byte[] forgedRecords(long number, long secret, long sequence) {
     byte[] content = new byte[100_000];
     int head = Segment.RECORD_HEADER_BYTES;
     long next = sequence;
@@ -270,9 +275,9 @@ class JournalTest {
     return content;
   }
 
-  /** A new life begins in a file of an old one, and the power fails while its head is written. */
+  /** The power fails while the header of a reused segment is written. */
   @Test
-  void aTornHeadLeavesTheLifeBefore() throws Exception {
+  void aTornHeaderFallsBackToThePreviousOne() throws Exception {
     List<byte[]> written = new ArrayList<>();
     try (Journal journal = open()) {
       append(journal, 100_000);

@@ -22,16 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** A quota is met that the free space of the disk does not show. */
+/** Tests the ballast, including under a disk quota that the reported free space does not show. */
 class BallastTest {
   private static final long SIZE = 6 << 20;
   private static final String QUOTA = "While appending to file: 7.sst: Disk quota exceeded";
 
   @TempDir Path directory;
 
-  private final List<Long> tries = new ArrayList<>();
+  private final List<Long> ballastAtAttempts = new ArrayList<>();
 
-  private static RocksDBException quotaMet() {
+  private static RocksDBException quotaExceeded() {
     return new RocksDBException(QUOTA, new Status(Status.Code.IOError, Status.SubCode.None, QUOTA));
   }
 
@@ -44,18 +44,18 @@ class BallastTest {
   }
 
   @Test
-  void whatFindsNoRoomIsTriedOnceMoreWithoutIt() throws Exception {
+  void retriesWithoutTheBallastWhenSpaceRunsOut() throws Exception {
     Ballast ballast = grown();
     Ballast.Attempt<String> start =
         () -> {
-          tries.add(ballast.bytes());
+          ballastAtAttempts.add(ballast.bytes());
           if (ballast.bytes() > 0) {
-            throw quotaMet();
+            throw quotaExceeded();
           }
           return "started";
         };
     assertEquals("started", ballast.retryWithout(start));
-    assertEquals(List.of(SIZE, 0L), tries);
+    assertEquals(List.of(SIZE, 0L), ballastAtAttempts);
   }
 
   @Test
@@ -74,21 +74,21 @@ class BallastTest {
   }
 
   @Test
-  void noOtherFailureCostsIt() throws Exception {
+  void keepsTheBallastAfterOtherFailures() throws Exception {
     Ballast ballast = grown();
     Ballast.Attempt<String> start =
         () -> {
-          tries.add(ballast.bytes());
+          ballastAtAttempts.add(ballast.bytes());
           throw new IOException("Input/output error");
         };
     assertThrows(IOException.class, () -> ballast.retryWithout(start));
-    assertEquals(List.of(SIZE), tries);
+    assertEquals(List.of(SIZE), ballastAtAttempts);
     assertEquals(SIZE, ballast.bytes());
   }
 
   @Test
-  void aGoodStoreIsNotSetAsideForWantOfRoom() {
-    String advice = RecoveryHints.after(quotaMet(), "ID", directory);
+  void doesNotAdviseReplacingAStoreThatOnlyLacksSpace() {
+    String advice = RecoveryHints.after(quotaExceeded(), "ID", directory);
     assertTrue(advice.contains("quota"), advice);
     assertFalse(advice.contains("mv "), advice);
     assertTrue(

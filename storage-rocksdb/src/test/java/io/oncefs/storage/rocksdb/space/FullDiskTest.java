@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreFull;
-import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.common.ChunkId;
@@ -38,17 +38,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Another program fills the disk to the last byte, on a small disk of its own. */
+/** Tests a store on a small dedicated disk that another program fills completely. */
 @Tag("long")
 class FullDiskTest {
   private static final int MIB = 1 << 20;
   private static final StoreSettings SETTINGS = new StoreSettings(16 * MIB, 160 * MIB, 0);
   private static final long BALLAST = 40 * MIB;
 
-  /** With as much memory as a chunkserver's store has by default. */
-  private static final StoreSettings USUAL = new StoreSettings(256 * MIB, 160 * MIB, 0);
+  /** Uses a chunkserver's default amount of memory. */
+  private static final StoreSettings DEFAULT_MEMORY = new StoreSettings(256 * MIB, 160 * MIB, 0);
 
-  /** So many that the journal goes on in other files and tables have to be written. */
+  /** Enough fences to roll the journal over to other segments and force a flush to tables. */
   private static final int FENCES = 3_000;
 
   private static final RocksStoreProvider PROVIDER = new RocksStoreProvider();
@@ -57,12 +57,12 @@ class FullDiskTest {
 
   private static Path formatted(SmallDisk disk) throws Exception {
     Path directory = disk.path().resolve("store");
-    PROVIDER.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    PROVIDER.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
     return directory;
   }
 
   @Test
-  void fencesAreStoredReadsGoOnAndAppendsResume() throws Exception {
+  void fencesAndReadsWorkOnAFullDiskAndAppendsResume() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 320)) {
       fencesAreStored(disk);
     }
@@ -74,22 +74,22 @@ class FullDiskTest {
     long length;
     try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       growBallast(store, directory);
-      store.commit(StoreRig.unit(script.create(), script.append(MIB)));
+      store.commit(StoreFixture.unit(script.create(), script.append(MIB)));
       length = store.replica(script.chunk()).prepared().length();
       disk.fill();
 
-      assertThrows(StoreFull.class, () -> store.commit(StoreRig.unit(script.append(MIB))));
+      assertThrows(StoreFull.class, () -> store.commit(StoreFixture.unit(script.append(MIB))));
       for (long chunk = 2; chunk < 2 + FENCES; chunk++) {
-        store.commit(StoreRig.unit(new Change.Fence(new ChunkId(chunk), 0)));
+        store.commit(StoreFixture.unit(new Change.Fence(new ChunkId(chunk), 0)));
       }
-      assertEquals(BALLAST / 2, ballast(directory), "half of it was given up");
+      assertEquals(BALLAST / 2, ballast(directory), "half of the ballast was released");
       assertEquals(length, ChunkScript.readAll(store, script.chunk(), length).length);
 
       disk.free();
       store.usage();
-      assertTrue(ballast(directory) > BALLAST / 2, "it is made again");
+      assertTrue(ballast(directory) > BALLAST / 2, "the ballast grows again");
       ChunkScript other = new ChunkScript(90_000);
-      store.commit(StoreRig.unit(other.create(), other.append(MIB)));
+      store.commit(StoreFixture.unit(other.create(), other.append(MIB)));
       assertEquals(MIB, ChunkScript.readAll(store, other.chunk(), MIB).length);
     }
     try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
@@ -97,23 +97,23 @@ class FullDiskTest {
     }
   }
 
-  /** While it had plenty, it was not asked for each of them. */
+  /** While there is plenty of free space, the store does not check it for every unit. */
   @Test
-  void smallAppendsAreSoonRefusedWhenALargeDiskIsFullAtOnce() throws Exception {
+  void smallAppendsAreSoonRefusedWhenALargeDiskFillsSuddenly() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 1_500)) {
       Path directory = formatted(disk);
       ChunkScript script = new ChunkScript(1);
       try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
         growBallast(store, directory);
-        store.commit(StoreRig.unit(script.create()));
+        store.commit(StoreFixture.unit(script.create()));
         disk.fill();
-        store.commit(StoreRig.unit(script.append(1_000)));
+        store.commit(StoreFixture.unit(script.append(1_000)));
 
         assertThrows(
             StoreFull.class,
             () -> {
               for (int i = 0; i < DiskSpace.UNCHECKED_UNITS_MAX; i++) {
-                store.commit(StoreRig.unit(script.append(1_000)));
+                store.commit(StoreFixture.unit(script.append(1_000)));
               }
             });
         long length = store.replica(script.chunk()).prepared().length();
@@ -133,7 +133,7 @@ class FullDiskTest {
     return Files.size(directory.resolve(Ballast.FILE));
   }
 
-  /** A merge needs room before it gives any back. */
+  /** A compaction needs free space before it frees any. */
   @Test
   void spaceIsReclaimedOnceThereIsRoomForIt() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 320)) {
@@ -144,44 +144,44 @@ class FullDiskTest {
   private static void spaceIsReclaimed(SmallDisk disk) throws Exception {
     Path directory = formatted(disk);
     try (ChunkStore store = PROVIDER.open(directory, new StoreSettings(16 * MIB, 8 * MIB, 0))) {
-      ChunkScript kept = new ChunkScript(1);
+      ChunkScript survivor = new ChunkScript(1);
       for (int i = 1; i <= 300; i++) {
         smallRows(store, 2L * i);
-        kept = smallRows(store, 2L * i + 1);
+        survivor = smallRows(store, 2L * i + 1);
       }
       long used = store.usage().usedBytes();
       for (int i = 1; i <= 300; i++) {
-        store.commit(StoreRig.unit(new Change.Drop(new ChunkId(2L * i))));
+        store.commit(StoreFixture.unit(new Change.Drop(new ChunkId(2L * i))));
       }
       disk.fill();
-      assertTrue(store.reclaim(), "there is no room for it");
+      assertTrue(store.reclaim(), "the compaction has no space to start");
       disk.free();
       disk.fillBut(6 * MIB);
-      assertTrue(store.reclaim(), "it runs out of room half way");
-      store.commit(StoreRig.unit(new Change.Fence(new ChunkId(9_999), 0)));
+      assertTrue(store.reclaim(), "the compaction runs out of space halfway");
+      store.commit(StoreFixture.unit(new Change.Fence(new ChunkId(9_999), 0)));
 
       disk.free();
-      store.commit(StoreRig.unit(kept.append(7_000)));
+      store.commit(StoreFixture.unit(survivor.append(7_000)));
       assertFalse(store.reclaim());
       long left = store.usage().usedBytes();
       assertTrue(left < used * 3 / 4, () -> left + " of " + used + " bytes are still used");
-      kept.assertHeldBy(store);
+      survivor.assertHeldBy(store);
     }
   }
 
-  /** They stay in tables: too small for files of their own. */
+  /** Writes a chunk whose payload is too small for a chunk file, and so stays in tables. */
   private static ChunkScript smallRows(ChunkStore store, long chunk) throws Exception {
     ChunkScript script = new ChunkScript(chunk);
-    store.commit(StoreRig.unit(script.create()));
+    store.commit(StoreFixture.unit(script.create()));
     for (int i = 0; i < 8; i++) {
-      store.commit(StoreRig.unit(script.append(7_000)));
+      store.commit(StoreFixture.unit(script.append(7_000)));
     }
     return script;
   }
 
   /**
-   * What the journal has needs tables before anything can be read or fenced. Whatever the store
-   * gives up while it runs, the other program takes as well.
+   * Recovery must flush the journal to tables before it serves reads or fences. The other program
+   * also takes any space that the running store frees.
    */
   @Test
   void aStoreStartsOnADiskThatWasFilledWhileItRan() throws Exception {
@@ -195,27 +195,27 @@ class FullDiskTest {
     ChunkScript script = new ChunkScript(1);
     try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       growBallast(store, directory);
-      store.commit(StoreRig.unit(script.create(), script.append(100_000)));
+      store.commit(StoreFixture.unit(script.create(), script.append(100_000)));
       disk.fill();
       ChunkScript refused = new ChunkScript(2);
       assertThrows(
           StoreFull.class,
-          () -> store.commit(StoreRig.unit(refused.create(), refused.append(MIB))));
+          () -> store.commit(StoreFixture.unit(refused.create(), refused.append(MIB))));
       assertEquals(0, store.usage().freeBytes());
       assertEquals(BALLAST, ballast(directory), "nothing has to be written");
-      store.commit(StoreRig.unit(new Change.Fence(new ChunkId(3), 0)));
+      store.commit(StoreFixture.unit(new Change.Fence(new ChunkId(3), 0)));
       disk.fill();
-      store.commit(StoreRig.unit(new Change.Fence(new ChunkId(4), 0)));
+      store.commit(StoreFixture.unit(new Change.Fence(new ChunkId(4), 0)));
     }
     disk.fill();
     try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       script.assertHeldBy(store);
-      store.commit(StoreRig.unit(script.fence()));
+      store.commit(StoreFixture.unit(script.fence()));
       script.assertHeldBy(store);
     }
   }
 
-  /** It ended with three times as much in its journal as others have left of its ballast. */
+  /** The journal holds three times as many bytes as the remaining ballast. */
   @Test
   void aStartNeedsRoomForOneSegmentOfTheJournal() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 320)) {
@@ -223,22 +223,22 @@ class FullDiskTest {
       int rows = fillJournal(directory);
       Files.write(directory.resolve(Ballast.FILE), new byte[20 * MIB]);
       disk.fill();
-      try (OpenedDatabase opened = OpenedDatabase.open(directory, USUAL)) {
+      try (OpenedDatabase opened = OpenedDatabase.open(directory, DEFAULT_MEMORY)) {
         Database database = opened.database();
         for (int i = 0; i < rows; i++) {
           assertArrayEquals(row(i), database.rocks().get(database.pieces(), key(i)));
         }
         long left = Files.getFileStore(directory).getUsableSpace();
         assertTrue(left >= 16 * MIB, () -> "the next start finds " + left + " bytes");
-        assertMergesOnceThereIsRoom(disk, directory, opened);
+        assertCompactionResumesWithFreeSpace(disk, directory, opened);
       }
     }
   }
 
-  /** Returns how many rows are in it. */
+  /** Fills several journal segments, and returns the number of rows written. */
   private static int fillJournal(Path directory) throws Exception {
     int rows = 0;
-    try (OpenedDatabase opened = OpenedDatabase.open(directory, USUAL)) {
+    try (OpenedDatabase opened = OpenedDatabase.open(directory, DEFAULT_MEMORY)) {
       CommitPipeline commits = opened.commits();
       commits.beforeFlush(() -> {});
       while (commits.journalSegments() <= 4) {
@@ -262,13 +262,13 @@ class FullDiskTest {
     return bytes;
   }
 
-  private static void assertMergesOnceThereIsRoom(
+  private static void assertCompactionResumesWithFreeSpace(
       SmallDisk disk, Path directory, OpenedDatabase opened) throws Exception {
     Database database = opened.database();
-    DatabaseOptions tuning = new DatabaseOptions(USUAL.memoryBytes());
-    WriteBuffer kept = new WriteBuffer(tuning.payloadBufferBytes());
+    DatabaseOptions options = new DatabaseOptions(DEFAULT_MEMORY.memoryBytes());
+    WriteBuffer buffer = new WriteBuffer(options.payloadBufferBytes());
     try (ChunkFiles files = ChunkFiles.in(directory, new ExtentRows(database))) {
-      DiskSpace space = new DiskSpace(opened, files, kept, directory, USUAL, tuning);
+      DiskSpace space = new DiskSpace(opened, files, buffer, directory, DEFAULT_MEMORY, options);
       space.usage(0);
       assertTrue(database.rocks().getOptions(database.pieces()).disableAutoCompactions());
       disk.free();
@@ -277,7 +277,7 @@ class FullDiskTest {
     }
   }
 
-  /** Or the next one would find less room than this one. */
+  /** Otherwise the next start would find even less space. */
   @Test
   void aStartThatHasNoRoomWritesNothingAndSaysHowMuchItNeeds() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 320)) {
@@ -285,9 +285,9 @@ class FullDiskTest {
       Path directory = formatted(disk);
       ChunkScript script = new ChunkScript(1);
       try (ChunkStore store = PROVIDER.open(directory, settings)) {
-        store.commit(StoreRig.unit(script.create()));
+        store.commit(StoreFixture.unit(script.create()));
         for (int i = 0; i < 700; i++) {
-          store.commit(StoreRig.unit(script.append(10_000)));
+          store.commit(StoreFixture.unit(script.append(10_000)));
         }
       }
       disk.fillBut(6 * MIB);
@@ -303,9 +303,9 @@ class FullDiskTest {
     }
   }
 
-  /** Or each try would take the room that was made for the next one. */
+  /** Otherwise each attempt would use up the space that was freed for the next one. */
   @Test
-  void aJournalThatHasNoRoomLeavesNothing() throws Exception {
+  void aSegmentThatDoesNotFitLeavesNoFile() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 32)) {
       disk.fillBut(4 * MIB);
       Path file = disk.path().resolve("1" + Journal.SUFFIX);

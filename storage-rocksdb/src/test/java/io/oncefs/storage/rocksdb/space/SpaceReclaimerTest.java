@@ -3,7 +3,7 @@ package io.oncefs.storage.rocksdb.space;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.common.ChunkId;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -26,14 +26,14 @@ class SpaceReclaimerTest {
   @TempDir Path temporary;
 
   @Test
-  void whatIsLeftWhenItIsStoppedIsStillMarked() throws Exception {
+  void unfinishedWorkStaysMarkedAfterAStop() throws Exception {
     Path directory = temporary.resolve("store");
-    new RocksStoreProvider().format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    new RocksStoreProvider().format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
     try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS);
         ChunkFiles files = ChunkFiles.in(directory, new ExtentRows(opened.database()))) {
-      DatabaseOptions tuning = new DatabaseOptions(0);
-      WriteBuffer kept = new WriteBuffer(tuning.payloadBufferBytes());
-      DiskSpace space = new DiskSpace(opened, files, kept, directory, SETTINGS, tuning);
+      DatabaseOptions options = new DatabaseOptions(0);
+      WriteBuffer buffer = new WriteBuffer(options.payloadBufferBytes());
+      DiskSpace space = new DiskSpace(opened, files, buffer, directory, SETTINGS, options);
       mark(opened, new ChunkId(7));
       try (SpaceReclaimer stopped = reclaimer(opened, space)) {
         stopped.stop();

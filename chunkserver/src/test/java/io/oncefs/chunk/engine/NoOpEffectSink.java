@@ -10,8 +10,8 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.rpc.CallListener;
 import java.util.function.Consumer;
 
-/** Nothing comes of what a shard wants done. */
-public class DeafOutside implements EffectSink {
+/** Ignores all effects of a shard, except that it runs deferred tasks immediately. */
+public class NoOpEffectSink implements EffectSink {
   @Override
   public void send(
       Destination to, ChunkRequest request, long timeoutNanos, CallListener<ChunkReply> listener) {}

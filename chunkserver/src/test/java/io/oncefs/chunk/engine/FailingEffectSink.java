@@ -2,15 +2,15 @@ package io.oncefs.chunk.engine;
 
 import java.lang.reflect.Proxy;
 
-/** For those who want nothing of anybody. */
-public final class Nobody {
-  private Nobody() {}
+/** Provides an effect sink for tests that expect no effects. */
+public final class FailingEffectSink {
+  private FailingEffectSink() {}
 
-  /** Fails whoever calls it. */
-  public static EffectSink outside() {
+  /** Returns a sink whose methods all fail the test. */
+  public static EffectSink create() {
     return (EffectSink)
         Proxy.newProxyInstance(
-            Nobody.class.getClassLoader(),
+            FailingEffectSink.class.getClassLoader(),
             new Class<?>[] {EffectSink.class},
             (self, method, arguments) -> {
               throw new AssertionError(method.getName());

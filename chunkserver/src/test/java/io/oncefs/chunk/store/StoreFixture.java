@@ -6,31 +6,31 @@ import io.oncefs.common.StoreId;
 import java.util.Arrays;
 import java.util.Random;
 
-/** What the parts of {@link ChunkStoreContract} need of the store they examine. */
-public interface StoreRig {
+/** Gives the parts of {@link ChunkStoreContract} access to the store under test. */
+public interface StoreFixture {
   ClusterId CLUSTER = new ClusterId(new Id128(0xC105, 7));
   StoreId STORE = new StoreId(new Id128(0x5702E, 9));
 
-  /** Small, so that what is written does not all stay in memory. */
+  /** Allows little memory, so that written data does not all stay cached. */
   StoreSettings SETTINGS = new StoreSettings(16 << 20, 0, 0);
 
-  /** The store as it is open now. */
+  /** Returns the currently open store. */
   ChunkStore store();
 
   /** Closes the store and opens it again. */
   ChunkStore reopen(StoreSettings settings) throws Exception;
 
-  /** Ends the process of the store without a word to it and opens what it left behind. */
+  /** Simulates a crash of the store's process, and opens the state that remains. */
   ChunkStore crash() throws Exception;
 
-  /** As {@link #crash}, and the end of what was written last is torn off somewhere. */
+  /** Like {@link #crash}, but also tears the latest writes at a random point. */
   ChunkStore crashTorn(Random random) throws Exception;
 
   default ChunkStore reopen() throws Exception {
     return reopen(SETTINGS);
   }
 
-  /** The check holds now, after a restart, and after a crash. */
+  /** Runs the check now, after a clean restart, and after a crash. */
   default void nowAndAfterRestarts(Check check) throws Exception {
     check.on(store());
     check.on(reopen());
@@ -48,7 +48,7 @@ public interface StoreRig {
     return unit;
   }
 
-  /** A chunk that holds batches of these sizes, committed one by one. */
+  /** Creates a chunk and commits one batch of each size, each in its own unit. */
   default ChunkScript stored(long chunk, int... sizes) throws StoreException {
     ChunkScript script = new ChunkScript(chunk);
     commit(script.create());
@@ -58,7 +58,7 @@ public interface StoreRig {
     return script;
   }
 
-  /** Something that must hold of a store. */
+  /** An assertion about a store. */
   interface Check {
     void on(ChunkStore store) throws Exception;
   }

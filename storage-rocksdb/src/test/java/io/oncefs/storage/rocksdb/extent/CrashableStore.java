@@ -7,7 +7,7 @@ import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.storage.rocksdb.DirectoryImage;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -17,8 +17,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 
-/** A store in a directory of its own, which goes on from what a killed process would leave. */
-public final class StoreToCrash implements AutoCloseable {
+/** A store in its own directory that a test can crash and reopen. */
+public final class CrashableStore implements AutoCloseable {
   private final RocksStoreProvider provider = new RocksStoreProvider();
   private final Path temporary;
   private final StoreSettings settings;
@@ -26,15 +26,15 @@ public final class StoreToCrash implements AutoCloseable {
   private ChunkStore store;
   private int crashes;
 
-  public StoreToCrash(Path temporary) throws Exception {
-    this(temporary, StoreRig.SETTINGS);
+  public CrashableStore(Path temporary) throws Exception {
+    this(temporary, StoreFixture.SETTINGS);
   }
 
-  public StoreToCrash(Path temporary, StoreSettings settings) throws Exception {
+  public CrashableStore(Path temporary, StoreSettings settings) throws Exception {
     this.temporary = temporary;
     this.settings = settings;
     this.directory = temporary.resolve("store");
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
     store = provider.open(directory, settings);
   }
 
@@ -47,10 +47,10 @@ public final class StoreToCrash implements AutoCloseable {
   }
 
   public void commit(Change... changes) throws StoreException {
-    store.commit(StoreRig.unit(changes));
+    store.commit(StoreFixture.unit(changes));
   }
 
-  /** What the chunks' files hold. */
+  /** Returns the total size of the chunk files. */
   public long bulkBytes() throws IOException {
     return DirectoryImage.sizes(directory).entrySet().stream()
         .filter(each -> each.getKey().toString().endsWith(ChunkFiles.SUFFIX))
@@ -62,10 +62,10 @@ public final class StoreToCrash implements AutoCloseable {
     crash(image -> {});
   }
 
-  /** Changes what is left before the next process opens it. */
+  /** Crashes the store, and damages its files before reopening it. */
   void crash(Damage damage) throws Exception {
     Path image = DirectoryImage.take(directory, temporary.resolve("image-" + ++crashes));
-    damage.in(image);
+    damage.applyTo(image);
     store.close();
     DirectoryImage.delete(directory);
     directory = image;
@@ -73,7 +73,7 @@ public final class StoreToCrash implements AutoCloseable {
   }
 
   interface Damage {
-    void in(Path directory) throws Exception;
+    void applyTo(Path directory) throws Exception;
   }
 
   public void assertReadsAnywhere(ChunkScript script) throws StoreException {

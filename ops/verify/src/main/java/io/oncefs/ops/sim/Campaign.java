@@ -165,12 +165,13 @@ public final class Campaign {
     return probeHits;
   }
 
-  /** Returns the rare branches of the workload that no run has reached. */
+  /** Returns the rare branches of the workload that no run has reached. UPGRADE has none. */
   public Set<CoverageProbe> unreached(@Nullable Workload workload) {
     Set<CoverageProbe> unreached = EnumSet.allOf(CoverageProbe.class);
     unreached.removeIf(
         each ->
             probeHits.containsKey(each)
+                || workload == Workload.UPGRADE
                 || each.needsEdits() != (workload == Workload.EDITS)
                 || each.needsBank() != (workload == Workload.BANK));
     return unreached;

@@ -49,7 +49,7 @@ class SimulationTest {
   void manySeedsPassAndReachEveryRareBranch(Workload workload) throws InterruptedException {
     int seeds = Integer.getInteger("oncefs.test.seeds");
     Campaign campaign = run(workload, seeds, seeds / 50);
-    if (seeds >= SEEDS_FOR_EVERY_BRANCH && workload != Workload.UPGRADE) {
+    if (seeds >= SEEDS_FOR_EVERY_BRANCH) {
       assertEquals(Set.of(), campaign.unreached(workload), "rare branches that no run has reached");
     }
   }

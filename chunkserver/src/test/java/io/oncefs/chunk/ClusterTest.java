@@ -436,7 +436,7 @@ class ClusterTest {
     cluster.until("the next chunk", () -> !tail().equals(chunk));
     cluster.network.reconnect(missing.address);
     cluster.until(
-        "it has heard of the seal",
+        "the seal is applied",
         () ->
             phaseAt(missing, chunk) == Phase.SEALED
                 || !cluster.master.isValid(chunk, missing.disk.storeId()));

@@ -15,8 +15,8 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreInterceptor;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ChunkId;
@@ -297,8 +297,8 @@ class ShardTest {
   void anUnreadableReplicaCanOnlyBeDropped() throws StoreException {
     ChunkScript script = new ChunkScript(7);
     ChunkId chunk = script.chunk();
-    store.commit(StoreFixture.unit(script.create(), script.append(10)));
-    store.commit(StoreFixture.unit(script.sealAt(2)));
+    store.commit(StoreRig.unit(script.create(), script.append(10)));
+    store.commit(StoreRig.unit(script.sealAt(2)));
     unreadable = true;
     List<ChunkReply> fence = ask(new ChunkRequest.Fence(chunk));
     runAll();

@@ -10,7 +10,7 @@ import io.oncefs.common.Position;
 import org.junit.jupiter.api.Test;
 
 /** Tests copying sealed chunks in batches, and replacing a dropped replica with a fence. */
-interface CopyContract extends StoreFixture {
+interface CopyContract extends StoreRig {
   @Test
   default void aCopyGrowsAcrossRestartsAndIsSealedWhereItEnds() throws Exception {
     ChunkScript script = new ChunkScript(1);

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests opening, listing, retiring and closing a store. */
-interface OpeningContract extends StoreFixture {
+interface OpeningContract extends StoreRig {
   @Test
   default void replicasAreListedInPages() throws Exception {
     for (long chunk : new long[] {7, 2, 300, 9}) {
@@ -106,8 +106,7 @@ interface OpeningContract extends StoreFixture {
     reopen();
     assertThrows(IllegalStateException.class, () -> closed.replica(chunk));
     assertThrows(IllegalStateException.class, () -> closed.read(chunk, 0, 1, 1));
-    assertThrows(
-        IllegalStateException.class, () -> closed.commit(StoreFixture.unit(script.fence())));
+    assertThrows(IllegalStateException.class, () -> closed.commit(StoreRig.unit(script.fence())));
     closed.close();
   }
 }

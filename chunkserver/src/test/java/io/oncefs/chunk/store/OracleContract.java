@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a store agrees with the in-memory store after random histories. */
-interface OracleContract extends StoreFixture {
+interface OracleContract extends StoreRig {
   int STEPS = 120;
 
   @ParameterizedTest

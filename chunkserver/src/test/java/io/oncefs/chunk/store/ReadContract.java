@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests that bytes and records are read back as they were written. */
-interface ReadContract extends StoreFixture {
+interface ReadContract extends StoreRig {
   @Test
   default void readsBeginAndEndAtEveryBoundary() throws Exception {
     ChunkScript script = stored(1, 5, 0, 65_536, 1, 65_535, 200_000, 0, 4_096);

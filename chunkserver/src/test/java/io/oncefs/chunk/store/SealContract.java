@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests fences, seals, truncation, drops and the floor. */
-interface SealContract extends StoreFixture {
+interface SealContract extends StoreRig {
   @Test
   default void aSealTruncatesAtAnyLsn() throws Exception {
     int[] sizes = {7, 0, 70_000, 0, 0, 131_072, 9};

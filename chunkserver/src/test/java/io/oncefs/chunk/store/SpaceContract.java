@@ -9,7 +9,7 @@ import io.oncefs.common.Position;
 import org.junit.jupiter.api.Test;
 
 /** Tests space accounting, and that a full store refuses appends but keeps working. */
-interface SpaceContract extends StoreFixture {
+interface SpaceContract extends StoreRig {
   StoreSettings SMALL = new StoreSettings(16 << 20, 4 << 20, 24 << 20);
   int MIB = 1 << 20;
 
@@ -90,7 +90,7 @@ interface SpaceContract extends StoreFixture {
   /** Appends until the store is full; returns the unit that did not fit. */
   private WriteUnit fill(ChunkScript script) throws StoreException {
     for (int i = 0; i < 100; i++) {
-      WriteUnit unit = StoreFixture.unit(script.append(MIB));
+      WriteUnit unit = StoreRig.unit(script.append(MIB));
       try {
         store().commit(unit);
       } catch (StoreFull full) {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Tests concurrent commits to different chunks, with concurrent reads. */
-interface ThreadsContract extends StoreFixture {
+interface ThreadsContract extends StoreRig {
   int WRITERS = 4;
   int UNITS = 40;
 

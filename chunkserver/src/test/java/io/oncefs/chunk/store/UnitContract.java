@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tests that write units are atomic and durable. */
-interface UnitContract extends StoreFixture {
+interface UnitContract extends StoreRig {
   @Test
   default void anEmptyUnitChangesNothing() throws Exception {
     commit();
@@ -42,7 +42,7 @@ interface UnitContract extends StoreFixture {
     Change.Fence ofSealed = new Change.Fence(new ChunkId(3), 0);
     commit(new Change.Seal(new ChunkId(3), Position.ZERO));
     WriteUnit unit =
-        StoreFixture.unit(existing.append(20), refused.create(), refused.append(30), ofSealed);
+        StoreRig.unit(existing.append(20), refused.create(), refused.append(30), ofSealed);
     assertThrows(InvariantBroken.class, () -> store().commit(unit));
     assertEquals(before, store().replica(existing.chunk()));
     refused.assertAbsentFrom(store());

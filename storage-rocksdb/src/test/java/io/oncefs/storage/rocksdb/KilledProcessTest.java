@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.WriteUnit;
 import java.io.BufferedReader;
@@ -32,12 +32,12 @@ class KilledProcessTest {
   void acknowledgedUnitsSurviveAndNoUnitIsPartial() throws Exception {
     RocksStoreProvider provider = new RocksStoreProvider();
     Path directory = temporary.resolve("store");
-    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
     Path unpacked = Files.createDirectory(temporary.resolve("unpacked"));
     for (int kill = 0; kill < 4; kill++) {
       long firstChunk = 1 + 100L * kill;
       long acknowledged = runAndKill(directory, unpacked, firstChunk, 25 + 20 * kill);
-      try (ChunkStore store = provider.open(directory, StoreFixture.SETTINGS)) {
+      try (ChunkStore store = provider.open(directory, StoreRig.SETTINGS)) {
         List<ChunkScript> scripts = scripts(firstChunk);
         StoredReplica found = Objects.requireNonNull(store.replica(scripts.get(0).chunk()));
         long units = found.prepared().lsn();
@@ -94,7 +94,7 @@ class KilledProcessTest {
 
   /** Runs the child process, which commits units and prints the count after each one. */
   public static void main(String[] arguments) throws Exception {
-    ChunkStore store = new RocksStoreProvider().open(Path.of(arguments[0]), StoreFixture.SETTINGS);
+    ChunkStore store = new RocksStoreProvider().open(Path.of(arguments[0]), StoreRig.SETTINGS);
     List<ChunkScript> scripts = scripts(Long.parseLong(arguments[1]));
     for (int i = 0; i < 10_000; i++) {
       store.commit(unit(scripts, i));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreUnusable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ class LogHeadersTest {
   @BeforeEach
   void format() throws Exception {
     directory = temporary.resolve("store");
-    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
   }
 
   @Test
@@ -53,13 +53,13 @@ class LogHeadersTest {
 
   @Test
   void anIntactStoreOpens() throws Exception {
-    provider.open(directory, StoreFixture.SETTINGS).close();
+    provider.open(directory, StoreRig.SETTINGS).close();
   }
 
   private void assertRefused(Path file) {
     StoreUnusable refused =
         assertThrows(
-            StoreUnusable.class, () -> provider.open(directory, StoreFixture.SETTINGS).close());
+            StoreUnusable.class, () -> provider.open(directory, StoreRig.SETTINGS).close());
     assertTrue(refused.getMessage().contains(file + " is damaged"), refused.getMessage());
     assertTrue(refused.getMessage().contains("oncefs format chunkserver"), refused.getMessage());
   }

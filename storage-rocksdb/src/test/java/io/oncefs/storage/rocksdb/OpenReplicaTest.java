@@ -8,7 +8,7 @@ import io.oncefs.chunk.engine.DigestVerifier.Outcome;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -25,12 +25,12 @@ class OpenReplicaTest {
   void concurrentAppendsAndTruncationAreNotReportedAsDamage() throws Exception {
     RocksStoreProvider provider = new RocksStoreProvider();
     Path directory = temporary.resolve("store");
-    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
     int intact = 0;
-    try (ChunkStore store = provider.open(directory, StoreFixture.SETTINGS)) {
+    try (ChunkStore store = provider.open(directory, StoreRig.SETTINGS)) {
       for (int i = 1; i <= CHUNKS; i++) {
         ChunkScript script = new ChunkScript(i);
-        store.commit(StoreFixture.unit(script.create(), script.append(50_000)));
+        store.commit(StoreRig.unit(script.create(), script.append(50_000)));
         CompletableFuture<Void> writer =
             CompletableFuture.runAsync(() -> appendAndTruncate(store, script));
         while (!writer.isDone()) {
@@ -58,9 +58,9 @@ class OpenReplicaTest {
   private static void appendAndTruncate(ChunkStore store, ChunkScript script) {
     try {
       for (int i = 1; i < BATCHES; i++) {
-        store.commit(StoreFixture.unit(script.append(i % 13 == 0 ? 2_200_000 : i * 997)));
+        store.commit(StoreRig.unit(script.append(i % 13 == 0 ? 2_200_000 : i * 997)));
       }
-      store.commit(StoreFixture.unit(script.sealAt(BATCHES / 2)));
+      store.commit(StoreRig.unit(script.sealAt(BATCHES / 2)));
     } catch (StoreException failed) {
       throw new AssertionError(failed);
     }

@@ -10,8 +10,8 @@ import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreFull;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
@@ -174,7 +174,7 @@ class PayloadFlusherTest {
     fixture =
         new CrashableStore(
             temporary.resolve("small"),
-            new StoreSettings(StoreFixture.SETTINGS.memoryBytes(), 4 * MIB, capacity));
+            new StoreSettings(StoreRig.SETTINGS.memoryBytes(), 4 * MIB, capacity));
     scripts.replaceAll(old -> new ChunkScript(old.chunk().value()));
     for (ChunkScript each : scripts) {
       fixture.commit(each.create());

@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.common.ChunkId;
@@ -67,7 +67,7 @@ public final class StoreBenchmark {
     Path directory = Path.of(arguments[0]).resolve("store-benchmark");
     DirectoryImage.delete(directory);
     RocksStoreProvider provider = new RocksStoreProvider();
-    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
     try (ChunkStore store = provider.open(directory, new StoreSettings(256 << 20, 1 << 30, 0))) {
       StoreBenchmark benchmark = new StoreBenchmark(store, Long.parseLong(arguments[1]));
       for (int i = 2; i < arguments.length; i += 3) {

@@ -10,8 +10,8 @@ import io.oncefs.chunk.store.ChunkStoreContract;
 import io.oncefs.chunk.store.ChunkStoreProvider;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreFailed;
-import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreFull;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreUnusable;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,7 @@ class MemoryChunkStoreTest extends ChunkStoreContract {
   void injectedFaultsFireOnceWithTheConfiguredOutcome() throws Exception {
     ChunkScript script = stored(1, 10);
     disk().faults().fullOnce();
-    var unit = StoreFixture.unit(script.append(5));
+    var unit = StoreRig.unit(script.append(5));
     assertThrows(StoreFull.class, () -> store().commit(unit));
     disk().faults().failOnce(false);
     assertThrows(StoreFailed.class, () -> store().commit(unit));

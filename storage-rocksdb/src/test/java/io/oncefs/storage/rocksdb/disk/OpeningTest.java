@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.store.ChunkStore;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.common.DirectoryKind;
 import io.oncefs.common.Id128;
@@ -32,14 +32,14 @@ class OpeningTest {
 
   private Path formatted(String name, StoreId store) throws StoreUnusable {
     Path directory = temporary.resolve(name);
-    provider.format(directory, StoreFixture.CLUSTER, store);
+    provider.format(directory, StoreRig.CLUSTER, store);
     return directory;
   }
 
   private void assertRefused(Path directory, String... fragments) {
     StoreUnusable refused =
         assertThrows(
-            StoreUnusable.class, () -> provider.open(directory, StoreFixture.SETTINGS).close());
+            StoreUnusable.class, () -> provider.open(directory, StoreRig.SETTINGS).close());
     for (String each : fragments) {
       assertTrue(refused.getMessage().contains(each), refused.getMessage());
     }
@@ -54,20 +54,20 @@ class OpeningTest {
 
   @Test
   void aDirectoryThatIsInUseNamesTheProcess() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
-    try (ChunkStore running = provider.open(directory, StoreFixture.SETTINGS)) {
+    Path directory = formatted("a", StoreRig.STORE);
+    try (ChunkStore running = provider.open(directory, StoreRig.SETTINGS)) {
       assertEquals(1, running.generation().value());
       assertRefused(directory, "in use by process " + ProcessHandle.current().pid());
     }
-    provider.open(directory, StoreFixture.SETTINGS).close();
+    provider.open(directory, StoreRig.SETTINGS).close();
   }
 
   @Test
   void aStoreAndItsCopyGetDifferentStartIds() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
+    Path directory = formatted("a", StoreRig.STORE);
     Path copy = DirectoryImage.take(directory, temporary.resolve("copy"));
-    try (ChunkStore real = provider.open(directory, StoreFixture.SETTINGS);
-        ChunkStore other = provider.open(copy, StoreFixture.SETTINGS)) {
+    try (ChunkStore real = provider.open(directory, StoreRig.SETTINGS);
+        ChunkStore other = provider.open(copy, StoreRig.SETTINGS)) {
       assertEquals(real.generation(), other.generation());
       assertNotEquals(real.startId(), other.startId());
     }
@@ -75,43 +75,43 @@ class OpeningTest {
 
   @Test
   void aRetiredDirectoryNamesTheStoreAndHowToReplaceIt() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
-    try (ChunkStore running = provider.open(directory, StoreFixture.SETTINGS)) {
+    Path directory = formatted("a", StoreRig.STORE);
+    try (ChunkStore running = provider.open(directory, StoreRig.SETTINGS)) {
       running.retire("a later start is registered");
     }
     assertRefused(
         directory,
-        "copy of store " + StoreFixture.STORE,
+        "copy of store " + StoreRig.STORE,
         "a later start is registered",
         "mv " + directory,
-        "oncefs format chunkserver --cluster " + StoreFixture.CLUSTER);
+        "oncefs format chunkserver --cluster " + StoreRig.CLUSTER);
   }
 
   @Test
   void aFormattedDirectoryIsNotFormattedAgain() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
+    Path directory = formatted("a", StoreRig.STORE);
     StoreUnusable refused =
         assertThrows(
-            StoreUnusable.class, () -> provider.format(directory, StoreFixture.CLUSTER, OTHER));
-    assertTrue(refused.getMessage().contains(StoreFixture.STORE.toString()), refused.getMessage());
+            StoreUnusable.class, () -> provider.format(directory, StoreRig.CLUSTER, OTHER));
+    assertTrue(refused.getMessage().contains(StoreRig.STORE.toString()), refused.getMessage());
     Path foreign = Files.createDirectory(temporary.resolve("b"));
     Files.writeString(foreign.resolve("thesis.txt"), "mine");
-    assertThrows(StoreUnusable.class, () -> provider.format(foreign, StoreFixture.CLUSTER, OTHER));
+    assertThrows(StoreUnusable.class, () -> provider.format(foreign, StoreRig.CLUSTER, OTHER));
     assertEquals("mine", Files.readString(foreign.resolve("thesis.txt")));
   }
 
   @Test
   void refusesAnIncompleteFormat() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
+    Path directory = formatted("a", StoreRig.STORE);
     Files.delete(directory.resolve(StoreProperties.FILE));
     assertRefused(directory, "holds no chunk store", StoreProperties.FILE);
     StoreUnusable refused =
         assertThrows(
-            StoreUnusable.class, () -> provider.format(directory, StoreFixture.CLUSTER, OTHER));
+            StoreUnusable.class, () -> provider.format(directory, StoreRig.CLUSTER, OTHER));
     assertFalse(refused.getMessage().contains("rm "), refused.getMessage());
     runAdvice(refused);
     assertTrue(Files.exists(temporary.resolve("a.old").resolve(OpenedDatabase.DATABASE)));
-    provider.format(directory, StoreFixture.CLUSTER, OTHER);
+    provider.format(directory, StoreRig.CLUSTER, OTHER);
   }
 
   /** Runs the command in the message, with a stand-in for {@code oncefs} that checks its --dir. */
@@ -128,14 +128,14 @@ class OpeningTest {
     Path directory = kind.create(temporary, "it's a store");
     Path disk = directory.toRealPath();
     for (int round = 0; round < 2; round++) {
-      provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
-      try (ChunkStore running = provider.open(directory, StoreFixture.SETTINGS)) {
+      provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+      try (ChunkStore running = provider.open(directory, StoreRig.SETTINGS)) {
         running.retire("a later start is registered");
       }
       assertTrue(Files.exists(disk.resolve(StoreProperties.FILE)));
       runAdvice(
           assertThrows(
-              StoreUnusable.class, () -> provider.open(directory, StoreFixture.SETTINGS).close()));
+              StoreUnusable.class, () -> provider.open(directory, StoreRig.SETTINGS).close()));
     }
     try (Stream<Path> all = Files.walk(temporary)) {
       assertEquals(2, all.filter(each -> each.endsWith(StoreProperties.FILE)).count());
@@ -152,7 +152,7 @@ class OpeningTest {
 
   @Test
   void aLaterFormatNamesBothVersions() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
+    Path directory = formatted("a", StoreRig.STORE);
     Path file = directory.resolve(StoreProperties.FILE);
     Files.writeString(file, Files.readString(file).replace("format=4", "format=5"));
     assertRefused(directory, "says format 5", "reads format 4");
@@ -160,18 +160,18 @@ class OpeningTest {
 
   @Test
   void refusesMixedFilesAndNamesBothStores() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
+    Path directory = formatted("a", StoreRig.STORE);
     Path other = formatted("b", OTHER);
     Path database = directory.resolve(OpenedDatabase.DATABASE);
     DirectoryImage.delete(database);
     Files.move(other.resolve(OpenedDatabase.DATABASE), database);
     assertRefused(
-        directory, StoreFixture.STORE.toString(), OTHER.toString(), "mv " + directory, ".damaged");
+        directory, StoreRig.STORE.toString(), OTHER.toString(), "mv " + directory, ".damaged");
   }
 
   @Test
   void refusesAMissingDatabase() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
+    Path directory = formatted("a", StoreRig.STORE);
     DirectoryImage.delete(directory.resolve(OpenedDatabase.DATABASE));
     assertRefused(
         directory,
@@ -181,12 +181,12 @@ class OpeningTest {
             + " "
             + directory
             + ".damaged && oncefs format chunkserver --cluster "
-            + StoreFixture.CLUSTER);
+            + StoreRig.CLUSTER);
   }
 
   @Test
   void refusesACorruptPropertiesFile() throws Exception {
-    Path directory = formatted("a", StoreFixture.STORE);
+    Path directory = formatted("a", StoreRig.STORE);
     Path file = directory.resolve(StoreProperties.FILE);
     Files.writeString(file, "format=4\ncluster=x\nstore=y\n");
     assertRefused(directory, "damaged");

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.storage.rocksdb.journal.JournalImage;
 import io.oncefs.storage.rocksdb.journal.Segment;
@@ -126,7 +126,7 @@ class BulkPayloadTest {
     fixture.crash();
     fixture.close();
 
-    try (OpenedDatabase opened = OpenedDatabase.open(fixture.directory(), StoreFixture.SETTINGS);
+    try (OpenedDatabase opened = OpenedDatabase.open(fixture.directory(), StoreRig.SETTINGS);
         RocksIterator rows = opened.database().rocks().newIterator(opened.database().pieces())) {
       rows.seekToFirst();
       assertFalse(rows.isValid());

@@ -7,7 +7,7 @@ import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.storage.rocksdb.DirectoryImage;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -27,14 +27,14 @@ public final class CrashableStore implements AutoCloseable {
   private int crashes;
 
   public CrashableStore(Path temporary) throws Exception {
-    this(temporary, StoreFixture.SETTINGS);
+    this(temporary, StoreRig.SETTINGS);
   }
 
   public CrashableStore(Path temporary, StoreSettings settings) throws Exception {
     this.temporary = temporary;
     this.settings = settings;
     this.directory = temporary.resolve("store");
-    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
     store = provider.open(directory, settings);
   }
 
@@ -47,7 +47,7 @@ public final class CrashableStore implements AutoCloseable {
   }
 
   public void commit(Change... changes) throws StoreException {
-    store.commit(StoreFixture.unit(changes));
+    store.commit(StoreRig.unit(changes));
   }
 
   /** Returns the total size of the chunk files. */

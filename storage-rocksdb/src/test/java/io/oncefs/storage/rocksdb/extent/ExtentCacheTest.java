@@ -16,7 +16,7 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -55,8 +55,8 @@ class ExtentCacheTest {
   @BeforeEach
   void formatAndOpen() throws Exception {
     directory = temporary.resolve("store");
-    provider.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
-    store = provider.open(directory, StoreFixture.SETTINGS);
+    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    store = provider.open(directory, StoreRig.SETTINGS);
   }
 
   @AfterEach
@@ -65,7 +65,7 @@ class ExtentCacheTest {
   }
 
   private void commit(Change... changes) throws StoreException {
-    store.commit(StoreFixture.unit(changes));
+    store.commit(StoreRig.unit(changes));
   }
 
   /** Writes batches of these sizes, two per unit, and seals the chunk after the last. */
@@ -170,7 +170,7 @@ class ExtentCacheTest {
       ChunkScript open = new ChunkScript(2);
       commit(open.create(), open.append(400_000));
       store.close();
-      opened = OpenedDatabase.open(directory, StoreFixture.SETTINGS);
+      opened = OpenedDatabase.open(directory, StoreRig.SETTINGS);
       Database database = opened.database();
       ReplicaRows replicas = new ReplicaRows(database);
       ExtentRows rows = new ExtentRows(database);

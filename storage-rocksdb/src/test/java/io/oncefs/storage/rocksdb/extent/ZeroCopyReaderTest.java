@@ -14,7 +14,7 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileRun;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -40,8 +40,8 @@ class ZeroCopyReaderTest {
 
   @BeforeEach
   void formatAndOpen() throws Exception {
-    provider.format(directory(), StoreFixture.CLUSTER, StoreFixture.STORE);
-    store = provider.open(directory(), StoreFixture.SETTINGS);
+    provider.format(directory(), StoreRig.CLUSTER, StoreRig.STORE);
+    store = provider.open(directory(), StoreRig.SETTINGS);
     commit(script.create());
   }
 
@@ -55,7 +55,7 @@ class ZeroCopyReaderTest {
   }
 
   private void commit(Change... changes) throws StoreException {
-    store.commit(StoreFixture.unit(changes));
+    store.commit(StoreRig.unit(changes));
   }
 
   /** Reads one byte, because the store lends from a chunk file only after a first read. */

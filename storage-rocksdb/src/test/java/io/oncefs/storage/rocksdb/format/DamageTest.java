@@ -13,7 +13,7 @@ import io.oncefs.chunk.store.ReadFailed;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoreFailed;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.StoredReplica.Phase;
@@ -59,8 +59,8 @@ class DamageTest {
 
   @BeforeEach
   void formatAndOpen() throws Exception {
-    provider.format(directory(), StoreFixture.CLUSTER, StoreFixture.STORE);
-    running = provider.open(directory(), StoreFixture.SETTINGS);
+    provider.format(directory(), StoreRig.CLUSTER, StoreRig.STORE);
+    running = provider.open(directory(), StoreRig.SETTINGS);
     commit(chunks.get(0).create(), chunks.get(1).create());
     for (int i = 1; i < UNITS; i++) {
       commit(chunks.get(0).append(i * 100), chunks.get(1).append(size(i), 5));
@@ -82,7 +82,7 @@ class DamageTest {
   }
 
   private void commit(Change... changes) throws StoreException {
-    running.commit(StoreFixture.unit(changes));
+    running.commit(StoreRig.unit(changes));
   }
 
   /** Moves everything from the journal into table and blob files. */
@@ -103,7 +103,7 @@ class DamageTest {
   void aFlippedBitInATableOrBlobFileNeverGivesWrongData() throws Exception {
     // A restart writes the small payload from the journal into rows and blobs.
     running.close();
-    running = provider.open(directory(), StoreFixture.SETTINGS);
+    running = provider.open(directory(), StoreRig.SETTINGS);
     flush();
     flipBits(".sst", 30);
     flipBits(".blob", 20);
@@ -130,7 +130,7 @@ class DamageTest {
   @Test
   void aTransientFailureToOpenAChunkFileIsNotDamage() throws Exception {
     running.close();
-    running = provider.open(directory(), StoreFixture.SETTINGS);
+    running = provider.open(directory(), StoreRig.SETTINGS);
     ChunkScript bulk = chunks.get(1);
     long offset = bulk.positionAt(6).length();
     Path file =
@@ -159,8 +159,8 @@ class DamageTest {
     }
     running.close();
     Files.delete(JournalImage.of(directory()).file());
-    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreFixture.SETTINGS));
-    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreFixture.SETTINGS));
+    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));
+    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));
   }
 
   /** Only the bytes of the chunk with the damaged extent become unreadable. */
@@ -173,7 +173,7 @@ class DamageTest {
     flush();
     running.close();
     flipWhere(ByteBuffer.allocate(4).putInt(checksum).array());
-    running = provider.open(directory(), StoreFixture.SETTINGS);
+    running = provider.open(directory(), StoreRig.SETTINGS);
     chunks.get(0).assertHeldBy(running);
     assertThrows(StoreDamaged.class, () -> running.read(bulk.chunk(), offset, offset + 9, 9));
     commit(new Change.Drop(bulk.chunk()));
@@ -233,14 +233,14 @@ class DamageTest {
     commit(good.sealAt(101), bad.sealAt(101));
     running.close();
     // A restart writes everything in the journal to tables.
-    provider.open(directory(), StoreFixture.SETTINGS).close();
+    provider.open(directory(), StoreRig.SETTINGS).close();
     flipWhere(Arrays.copyOfRange(bad.bytes(), 30_000, 30_016));
-    running = provider.open(directory(), StoreFixture.SETTINGS);
+    running = provider.open(directory(), StoreRig.SETTINGS);
     commit(new Change.Drop(bad.chunk()));
     assertThrows(StoreFailed.class, running::reclaim);
     running.close();
     StoreUnusable refused =
-        assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreFixture.SETTINGS));
+        assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));
     assertTrue(
         String.valueOf(refused.getMessage()).contains("oncefs format chunkserver"),
         refused.getMessage());
@@ -251,11 +251,11 @@ class DamageTest {
   void anUnreadableBlockIsDamageButAFailedSyncIsNot() throws Exception {
     running.close();
     DamageMarker.write(directory(), ioError("While fsync: /s/db/000031.sst: Input/output error"));
-    provider.open(directory(), StoreFixture.SETTINGS).close();
+    provider.open(directory(), StoreRig.SETTINGS).close();
     DamageMarker.write(
         directory(),
         ioError("While pread offset 1046189 len 16095: /s/db/000028.sst: Input/output error"));
-    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreFixture.SETTINGS));
+    assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));
   }
 
   private static RocksDBException ioError(String message) {
@@ -321,7 +321,7 @@ class DamageTest {
    * Opens the image and checks that it holds a prefix of the units, each whole; returns how many.
    */
   private int unitsIn(Path image) throws StoreException {
-    try (ChunkStore store = provider.open(image, StoreFixture.SETTINGS)) {
+    try (ChunkStore store = provider.open(image, StoreRig.SETTINGS)) {
       ChunkScript first = new ChunkScript(1);
       ChunkScript second = new ChunkScript(2);
       var state = store.replica(new ChunkId(1));

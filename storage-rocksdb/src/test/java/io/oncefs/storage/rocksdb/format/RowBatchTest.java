@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -37,8 +37,8 @@ class RowBatchTest {
   @BeforeEach
   void open() throws Exception {
     Path directory = temporary.resolve("store");
-    new RocksStoreProvider().format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
-    opened = OpenedDatabase.open(directory, StoreFixture.SETTINGS);
+    new RocksStoreProvider().format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    opened = OpenedDatabase.open(directory, StoreRig.SETTINGS);
     database = opened.database();
     rawBatches = database.batches();
   }

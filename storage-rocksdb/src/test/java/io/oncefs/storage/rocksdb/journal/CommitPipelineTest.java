@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.store.StoreFailed;
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
@@ -47,7 +47,7 @@ class CommitPipelineTest {
   @BeforeEach
   void format() throws Exception {
     directory = temporary.resolve("store");
-    new RocksStoreProvider().format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    new RocksStoreProvider().format(directory, StoreRig.CLUSTER, StoreRig.STORE);
   }
 
   /** Other commits may already be queued when one of them fails. */
@@ -97,7 +97,7 @@ class CommitPipelineTest {
   void aFailedFlushEndsTheWaitForJournalRoom() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 64)) {
       Path store = disk.path().resolve("store");
-      new RocksStoreProvider().format(store, StoreFixture.CLUSTER, StoreFixture.STORE);
+      new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
       try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS)) {
         CommitPipeline commits = opened.commits();
         commits.beforeFlush(() -> {});
@@ -116,7 +116,7 @@ class CommitPipelineTest {
   void aCommitFailsAfterAReaderFindsRocksDbStopped() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 64)) {
       Path store = disk.path().resolve("store");
-      new RocksStoreProvider().format(store, StoreFixture.CLUSTER, StoreFixture.STORE);
+      new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
       try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS);
           FlushOptions awaited = new FlushOptions().setWaitForFlush(true)) {
         opened.commits().beforeFlush(() -> {});

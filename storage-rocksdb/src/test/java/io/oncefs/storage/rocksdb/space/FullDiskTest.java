@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
-import io.oncefs.chunk.store.StoreFixture;
 import io.oncefs.chunk.store.StoreFull;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.common.ChunkId;
@@ -57,7 +57,7 @@ class FullDiskTest {
 
   private static Path formatted(SmallDisk disk) throws Exception {
     Path directory = disk.path().resolve("store");
-    PROVIDER.format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    PROVIDER.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
     return directory;
   }
 
@@ -74,13 +74,13 @@ class FullDiskTest {
     long length;
     try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       growBallast(store, directory);
-      store.commit(StoreFixture.unit(script.create(), script.append(MIB)));
+      store.commit(StoreRig.unit(script.create(), script.append(MIB)));
       length = store.replica(script.chunk()).prepared().length();
       disk.fill();
 
-      assertThrows(StoreFull.class, () -> store.commit(StoreFixture.unit(script.append(MIB))));
+      assertThrows(StoreFull.class, () -> store.commit(StoreRig.unit(script.append(MIB))));
       for (long chunk = 2; chunk < 2 + FENCES; chunk++) {
-        store.commit(StoreFixture.unit(new Change.Fence(new ChunkId(chunk), 0)));
+        store.commit(StoreRig.unit(new Change.Fence(new ChunkId(chunk), 0)));
       }
       assertEquals(BALLAST / 2, ballast(directory), "half of the ballast was released");
       assertEquals(length, ChunkScript.readAll(store, script.chunk(), length).length);
@@ -89,7 +89,7 @@ class FullDiskTest {
       store.usage();
       assertTrue(ballast(directory) > BALLAST / 2, "the ballast grows again");
       ChunkScript other = new ChunkScript(90_000);
-      store.commit(StoreFixture.unit(other.create(), other.append(MIB)));
+      store.commit(StoreRig.unit(other.create(), other.append(MIB)));
       assertEquals(MIB, ChunkScript.readAll(store, other.chunk(), MIB).length);
     }
     try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
@@ -105,15 +105,15 @@ class FullDiskTest {
       ChunkScript script = new ChunkScript(1);
       try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
         growBallast(store, directory);
-        store.commit(StoreFixture.unit(script.create()));
+        store.commit(StoreRig.unit(script.create()));
         disk.fill();
-        store.commit(StoreFixture.unit(script.append(1_000)));
+        store.commit(StoreRig.unit(script.append(1_000)));
 
         assertThrows(
             StoreFull.class,
             () -> {
               for (int i = 0; i < DiskSpace.UNCHECKED_UNITS_MAX; i++) {
-                store.commit(StoreFixture.unit(script.append(1_000)));
+                store.commit(StoreRig.unit(script.append(1_000)));
               }
             });
         long length = store.replica(script.chunk()).prepared().length();
@@ -151,17 +151,17 @@ class FullDiskTest {
       }
       long used = store.usage().usedBytes();
       for (int i = 1; i <= 300; i++) {
-        store.commit(StoreFixture.unit(new Change.Drop(new ChunkId(2L * i))));
+        store.commit(StoreRig.unit(new Change.Drop(new ChunkId(2L * i))));
       }
       disk.fill();
       assertTrue(store.reclaim(), "the compaction has no space to start");
       disk.free();
       disk.fillBut(6 * MIB);
       assertTrue(store.reclaim(), "the compaction runs out of space halfway");
-      store.commit(StoreFixture.unit(new Change.Fence(new ChunkId(9_999), 0)));
+      store.commit(StoreRig.unit(new Change.Fence(new ChunkId(9_999), 0)));
 
       disk.free();
-      store.commit(StoreFixture.unit(survivor.append(7_000)));
+      store.commit(StoreRig.unit(survivor.append(7_000)));
       assertFalse(store.reclaim());
       long left = store.usage().usedBytes();
       assertTrue(left < used * 3 / 4, () -> left + " of " + used + " bytes are still used");
@@ -172,9 +172,9 @@ class FullDiskTest {
   /** Writes a chunk whose payload is too small for a chunk file, and so stays in tables. */
   private static ChunkScript smallRows(ChunkStore store, long chunk) throws Exception {
     ChunkScript script = new ChunkScript(chunk);
-    store.commit(StoreFixture.unit(script.create()));
+    store.commit(StoreRig.unit(script.create()));
     for (int i = 0; i < 8; i++) {
-      store.commit(StoreFixture.unit(script.append(7_000)));
+      store.commit(StoreRig.unit(script.append(7_000)));
     }
     return script;
   }
@@ -195,22 +195,22 @@ class FullDiskTest {
     ChunkScript script = new ChunkScript(1);
     try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       growBallast(store, directory);
-      store.commit(StoreFixture.unit(script.create(), script.append(100_000)));
+      store.commit(StoreRig.unit(script.create(), script.append(100_000)));
       disk.fill();
       ChunkScript refused = new ChunkScript(2);
       assertThrows(
           StoreFull.class,
-          () -> store.commit(StoreFixture.unit(refused.create(), refused.append(MIB))));
+          () -> store.commit(StoreRig.unit(refused.create(), refused.append(MIB))));
       assertEquals(0, store.usage().freeBytes());
       assertEquals(BALLAST, ballast(directory), "nothing has to be written");
-      store.commit(StoreFixture.unit(new Change.Fence(new ChunkId(3), 0)));
+      store.commit(StoreRig.unit(new Change.Fence(new ChunkId(3), 0)));
       disk.fill();
-      store.commit(StoreFixture.unit(new Change.Fence(new ChunkId(4), 0)));
+      store.commit(StoreRig.unit(new Change.Fence(new ChunkId(4), 0)));
     }
     disk.fill();
     try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       script.assertHeldBy(store);
-      store.commit(StoreFixture.unit(script.fence()));
+      store.commit(StoreRig.unit(script.fence()));
       script.assertHeldBy(store);
     }
   }
@@ -285,9 +285,9 @@ class FullDiskTest {
       Path directory = formatted(disk);
       ChunkScript script = new ChunkScript(1);
       try (ChunkStore store = PROVIDER.open(directory, settings)) {
-        store.commit(StoreFixture.unit(script.create()));
+        store.commit(StoreRig.unit(script.create()));
         for (int i = 0; i < 700; i++) {
-          store.commit(StoreFixture.unit(script.append(10_000)));
+          store.commit(StoreRig.unit(script.append(10_000)));
         }
       }
       disk.fillBut(6 * MIB);

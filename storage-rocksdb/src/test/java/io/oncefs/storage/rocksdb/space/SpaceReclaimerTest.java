@@ -3,7 +3,7 @@ package io.oncefs.storage.rocksdb.space;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.store.StoreFixture;
+import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.common.ChunkId;
 import io.oncefs.storage.rocksdb.RocksStoreProvider;
@@ -28,7 +28,7 @@ class SpaceReclaimerTest {
   @Test
   void unfinishedWorkStaysMarkedAfterAStop() throws Exception {
     Path directory = temporary.resolve("store");
-    new RocksStoreProvider().format(directory, StoreFixture.CLUSTER, StoreFixture.STORE);
+    new RocksStoreProvider().format(directory, StoreRig.CLUSTER, StoreRig.STORE);
     try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS);
         ChunkFiles files = ChunkFiles.in(directory, new ExtentRows(opened.database()))) {
       DatabaseOptions options = new DatabaseOptions(0);

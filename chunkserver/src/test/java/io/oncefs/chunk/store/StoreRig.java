@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Random;
 
 /** Gives the parts of {@link ChunkStoreContract} access to the store under test. */
-public interface StoreFixture {
+public interface StoreRig {
   ClusterId CLUSTER = new ClusterId(new Id128(0xC105, 7));
   StoreId STORE = new StoreId(new Id128(0x5702E, 9));
 

@@ -6,11 +6,11 @@ import io.oncefs.protocol.TransactionStatus;
  * A transaction as it is stored. Its parts have no paths. Times are {@linkplain
  * Stamp#clusterTimeMillis cluster time}.
  *
- * @param dueLedMillis its deadline while it is undecided; afterwards, when it is forgotten
- * @param stuckLedMillis from when on it counts as stuck while it is prepared; 0 if it was never
+ * @param dueClusterTimeMillis its deadline while it is undecided; afterwards, when it is forgotten
+ * @param stuckClusterTimeMillis from when on it counts as stuck while it is prepared; 0 if it was never
  *     prepared
  */
-public record TransactionRow(TransactionStatus status, long dueLedMillis, long stuckLedMillis) {
+public record TransactionRow(TransactionStatus status, long dueClusterTimeMillis, long stuckClusterTimeMillis) {
 
   public long id() {
     return status.id();

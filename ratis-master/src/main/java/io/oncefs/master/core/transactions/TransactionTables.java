@@ -90,7 +90,7 @@ final class TransactionTables {
     TransactionStatus status = row.status();
     boolean named = !status.name().isEmpty();
     tables.table(BY_ID).put(row.id(), row);
-    tables.table(DUE).put(new Timed(row.dueLedMillis(), row.id()), Present.HERE);
+    tables.table(DUE).put(new Timed(row.dueClusterTimeMillis(), row.id()), Present.HERE);
     if (row.state().isDecided()) {
       counters.add(Objects.requireNonNull(OUTCOMES.get(row.state())), 1);
     } else {
@@ -101,7 +101,7 @@ final class TransactionTables {
       }
     }
     if (row.state() == State.PREPARED) {
-      tables.table(PREPARED).put(new Timed(row.stuckLedMillis(), row.id()), Present.HERE);
+      tables.table(PREPARED).put(new Timed(row.stuckClusterTimeMillis(), row.id()), Present.HERE);
     }
     if (row.state() == State.COMMITTED && named) {
       tables.table(LAST_COMMITS).put(status.name(), row);
@@ -113,7 +113,7 @@ final class TransactionTables {
 
   void remove(TransactionRow row) {
     tables.table(BY_ID).delete(row.id());
-    tables.table(DUE).delete(new Timed(row.dueLedMillis(), row.id()));
+    tables.table(DUE).delete(new Timed(row.dueClusterTimeMillis(), row.id()));
     if (!row.state().isDecided()) {
       counters.add(Counter.TRANSACTIONS_UNDECIDED, -1);
       tables.table(UNDECIDED).delete(row.id());
@@ -122,7 +122,7 @@ final class TransactionTables {
       }
     }
     if (row.state() == State.PREPARED) {
-      tables.table(PREPARED).delete(new Timed(row.stuckLedMillis(), row.id()));
+      tables.table(PREPARED).delete(new Timed(row.stuckClusterTimeMillis(), row.id()));
     }
   }
 }

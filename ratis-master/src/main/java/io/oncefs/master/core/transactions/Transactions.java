@@ -165,7 +165,7 @@ public final class Transactions {
   }
 
   private TransactionRow expireIfDue(TransactionRow row, Stamp now) {
-    return !row.state().isDecided() && row.dueLedMillis() <= now.clusterTimeMillis()
+    return !row.state().isDecided() && row.dueClusterTimeMillis() <= now.clusterTimeMillis()
         ? abort(row, State.EXPIRED, now)
         : row;
   }
@@ -242,7 +242,7 @@ public final class Transactions {
       return refusal;
     }
     added.forEach(each -> all.add(parts.stage(row.id(), each, now.wallMillis())));
-    return store(new TransactionRow(row.status().with(State.OPEN, all), row.dueLedMillis(), 0));
+    return store(new TransactionRow(row.status().with(State.OPEN, all), row.dueClusterTimeMillis(), 0));
   }
 
   private Result prepare(TransactionRow row, PrepareTransaction prepare, Stamp now) {
@@ -290,7 +290,7 @@ public final class Transactions {
     }
     for (TransactionRow each : earlier) {
       abort(
-          each, each.dueLedMillis() <= now.clusterTimeMillis() ? State.EXPIRED : State.FENCED, now);
+          each, each.dueClusterTimeMillis() <= now.clusterTimeMillis() ? State.EXPIRED : State.FENCED, now);
     }
     List<Part> linked = written.stream().map(each -> parts.link(each, now.wallMillis())).toList();
     return answer(decide(row, State.COMMITTED, linked, now), true);
@@ -299,7 +299,7 @@ public final class Transactions {
   /** A commit must not overtake a prepared sequence, which could then never commit. */
   private static @Nullable Refused unlessInOrder(List<TransactionRow> earlier, Stamp now) {
     for (TransactionRow each : earlier) {
-      if (each.state() == State.PREPARED && each.dueLedMillis() > now.clusterTimeMillis()) {
+      if (each.state() == State.PREPARED && each.dueClusterTimeMillis() > now.clusterTimeMillis()) {
         return new Refused(
             Code.PRECONDITION_FAILED,
             "sequence "
@@ -347,7 +347,7 @@ public final class Transactions {
         new TransactionRow(
             row.status().with(outcome, ended),
             now.clusterTimeMillis() + keptMillis,
-            row.stuckLedMillis());
+            row.stuckClusterTimeMillis());
     tables.put(decided);
     onDecision.accept(LoggedDecision.of(decided.status(), now.wallMillis()));
     return decided;

@@ -137,6 +137,6 @@ final class RetentionScan {
    */
   private static long age(ChunkRow chunk, RetentionRow row, long clusterTimeMillis) {
     return clusterTimeMillis
-        - (chunk.clusterTimeMillis() == 0 ? row.setLedMillis() : chunk.clusterTimeMillis());
+        - (chunk.clusterTimeMillis() == 0 ? row.sinceClusterTimeMillis() : chunk.clusterTimeMillis());
   }
 }

@@ -24,7 +24,7 @@ public final class EntryCodec {
     Entries.Entry.Builder builder =
         Entries.Entry.newBuilder()
             .setWallMillis(entry.stamp().wallMillis())
-            .setLedMillis(entry.stamp().clusterTimeMillis());
+            .setClusterTimeMillis(entry.stamp().clusterTimeMillis());
     return entry.command().choose(new CommandWriter(builder)).build().toByteArray();
   }
 
@@ -37,7 +37,7 @@ public final class EntryCodec {
   public static LogEntry decode(byte[] bytes) {
     try {
       Entries.Entry entry = Entries.Entry.parseFrom(bytes);
-      return new LogEntry(new Stamp(entry.getWallMillis(), entry.getLedMillis()), command(entry));
+      return new LogEntry(new Stamp(entry.getWallMillis(), entry.getClusterTimeMillis()), command(entry));
     } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
       throw new InvariantBroken("malformed log entry: " + malformed);
     }

@@ -58,12 +58,12 @@ public final class FileRowCodecs {
               TableRows.RetentionRow.newBuilder()
                   .setMaxAgeMillis(row.retention().maxAgeMillis())
                   .setMaxBytes(row.retention().maxBytes())
-                  .setSetLedMillis(row.setLedMillis())
+                  .setSinceClusterTimeMillis(row.sinceClusterTimeMillis())
                   .build(),
           from ->
               new RetentionRow(
                   new Retention(from.getMaxAgeMillis(), from.getMaxBytes()),
-                  from.getSetLedMillis()));
+                  from.getSinceClusterTimeMillis()));
 
   public static final Codec<TransactionRow> TRANSACTION =
       RowCodecs.codec(
@@ -71,14 +71,14 @@ public final class FileRowCodecs {
           row ->
               TableRows.TransactionRow.newBuilder()
                   .setStatus(TransactionCodec.encode(row.status()))
-                  .setDueLedMillis(row.dueLedMillis())
-                  .setStuckLedMillis(row.stuckLedMillis())
+                  .setDueClusterTimeMillis(row.dueClusterTimeMillis())
+                  .setStuckClusterTimeMillis(row.stuckClusterTimeMillis())
                   .build(),
           from ->
               new TransactionRow(
                   TransactionCodec.decode(from.getStatus()),
-                  from.getDueLedMillis(),
-                  from.getStuckLedMillis()));
+                  from.getDueClusterTimeMillis(),
+                  from.getStuckClusterTimeMillis()));
 
   public static final Codec<Quota> QUOTA =
       RowCodecs.codec(

@@ -114,7 +114,7 @@ public final class RowCodecs {
             .setCapacity(row.capacity())
             .addAllReplicas(row.replicas().stream().map(Part::write).toList())
             .setPredecessor(Part.write(row.predecessor()))
-            .setLedMillis(row.clusterTimeMillis())
+            .setClusterTimeMillis(row.clusterTimeMillis())
             .setShared(row.shared());
     ChunkRow.Decision decision = row.decision();
     if (decision != null) {
@@ -139,7 +139,7 @@ public final class RowCodecs {
                 Part.read(from.getDecision().getAt()),
                 from.getDecision().getValidList().stream().map(Part::readStore).toList())
             : null,
-        from.getLedMillis(),
+        from.getClusterTimeMillis(),
         from.getShared());
   }
 
@@ -175,13 +175,13 @@ public final class RowCodecs {
         .setFile(row.file().value())
         .setPath(row.path())
         .setDeletedMillis(row.deletedMillis())
-        .setLedMillis(row.clusterTimeMillis())
+        .setClusterTimeMillis(row.clusterTimeMillis())
         .build();
   }
 
   private static TrashRow read(TableRows.TrashRow from) {
     return new TrashRow(
-        new FileId(from.getFile()), from.getPath(), from.getDeletedMillis(), from.getLedMillis());
+        new FileId(from.getFile()), from.getPath(), from.getDeletedMillis(), from.getClusterTimeMillis());
   }
 
   private static TableRows.DutyRow write(AdminStateRow row) {
@@ -196,7 +196,7 @@ public final class RowCodecs {
                   throw new IllegalArgumentException(
                       "a server in service must have no admin state row");
             })
-        .setUntilLedMillis(row.untilClusterTimeMillis())
+        .setUntilClusterTimeMillis(row.untilClusterTimeMillis())
         .build();
   }
 
@@ -210,17 +210,17 @@ public final class RowCodecs {
           case UNRECOGNIZED ->
               throw new IllegalArgumentException("unknown admin state, written by a newer version");
         };
-    return new AdminStateRow(adminState, from.getUntilLedMillis());
+    return new AdminStateRow(adminState, from.getUntilClusterTimeMillis());
   }
 
   private static TableRows.RequestRow write(RequestRow row) {
     return TableRows.RequestRow.newBuilder()
         .setResult(OutcomeCodec.write(row.result()))
-        .setLedMillis(row.clusterTimeMillis())
+        .setClusterTimeMillis(row.clusterTimeMillis())
         .build();
   }
 
   private static RequestRow read(TableRows.RequestRow from) {
-    return new RequestRow(OutcomeCodec.read(from.getResult()), from.getLedMillis());
+    return new RequestRow(OutcomeCodec.read(from.getResult()), from.getClusterTimeMillis());
   }
 }

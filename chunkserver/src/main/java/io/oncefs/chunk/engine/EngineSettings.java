@@ -8,7 +8,7 @@ import static io.oncefs.common.Checks.argument;
  * @param shards the number of single-writer loops, to one of which each chunk belongs
  * @param readers the number of loops that serve reads
  * @param queueBytes the bytes of requests that a shard holds before it answers OVERLOADED
- * @param queueRequests the same limit as a number of requests
+ * @param queueRequests the number of requests that a shard holds before it answers OVERLOADED
  */
 public record EngineSettings(int shards, int readers, long queueBytes, int queueRequests) {
   public static final EngineSettings DEFAULT = new EngineSettings(2, 2, 64L << 20, 65_536);

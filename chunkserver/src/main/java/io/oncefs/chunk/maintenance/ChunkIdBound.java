@@ -17,7 +17,7 @@ public final class ChunkIdBound {
 
   private final LeaderClient leader;
   private final AtomicLong highest = new AtomicLong();
-  private final AtomicBoolean asking = new AtomicBoolean();
+  private final AtomicBoolean lookupPending = new AtomicBoolean();
 
   public ChunkIdBound(LeaderClient leader) {
     this.leader = leader;
@@ -34,7 +34,7 @@ public final class ChunkIdBound {
    */
   public boolean isPlausible(ChunkId chunk) {
     long ahead = chunk.value() - highest.get();
-    if (ahead > AHEAD_MAX / 2 && asking.compareAndSet(false, true)) {
+    if (ahead > AHEAD_MAX / 2 && lookupPending.compareAndSet(false, true)) {
       leader.ask(new DescribeChunk(chunk), this::onReply);
     }
     return ahead <= AHEAD_MAX;
@@ -44,6 +44,6 @@ public final class ChunkIdBound {
     if (reply instanceof MasterReply.Chunk known) {
       observe(known.chunk().description().chunk().value());
     }
-    asking.set(false);
+    lookupPending.set(false);
   }
 }

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 final class OutputStreams implements Closeable {
   /**
-   * Hadoop always passes a replication and a block size. These stand for the cluster's defaults.
+   * Hadoop always passes a replication and a block size. These two values select the cluster's
+   * defaults.
    */
   static final short DEFAULT_REPLICATION = 3;
 
@@ -63,10 +64,10 @@ final class OutputStreams implements Closeable {
   private final Set<OnceFsOutputStream> open = ConcurrentHashMap.newKeySet();
 
   /**
-   * What a caller asks of a stream.
+   * The options with which a caller opens a stream.
    *
-   * @param permission of a new file, with the umask applied
-   * @param writer the name for an exactly-once stream, or null
+   * @param permission the permission of a new file, with the umask applied
+   * @param writer the writer name for an exactly-once stream, or null
    */
   record Request(
       EnumSet<CreateFlag> flags,
@@ -95,7 +96,10 @@ final class OutputStreams implements Closeable {
     statistics.incrementWriteOps(1);
     return Errors.call(
         path,
-        () -> flags.contains(CreateFlag.CREATE) ? create(path, request) : reuse(path, request));
+        () ->
+            flags.contains(CreateFlag.CREATE)
+                ? create(path, request)
+                : openExisting(path, request));
   }
 
   private FSDataOutputStream create(String path, Request request) throws IOException {
@@ -109,13 +113,13 @@ final class OutputStreams implements Closeable {
       if (!request.flags().contains(CreateFlag.APPEND)) {
         throw new FileAlreadyExistsException(path + " already exists");
       }
-      return reuse(path, request);
+      return openExisting(path, request);
     }
     return streamOfNew(file, request, NEW_FILE_MODE);
   }
 
   /** Appends to or overwrites a file that must exist. */
-  private FSDataOutputStream reuse(String path, Request request) throws IOException {
+  private FSDataOutputStream openExisting(String path, Request request) throws IOException {
     FileInfo file = session.client().stat(path);
     return request.flags().contains(CreateFlag.OVERWRITE)
         ? overwrite(path, request)
@@ -160,9 +164,10 @@ final class OutputStreams implements Closeable {
   }
 
   /**
-   * The owner needs to read and write the file until the stream is closed.
+   * Opens a stream on a new file. The owner keeps read and write permission until the stream is
+   * closed.
    *
-   * @param initialMode the file's mode now, which stays if the request has the default one
+   * @param initialMode the file's current mode, which is kept if the request has the default one
    */
   private FSDataOutputStream streamOfNew(FileInfo file, Request request, int initialMode)
       throws IOException {
@@ -195,14 +200,15 @@ final class OutputStreams implements Closeable {
   }
 
   private FSDataOutputStream stream(
-      FileInfo file, Appender appender, Request request, Errors.Action last) throws IOException {
+      FileInfo file, Appender appender, Request request, Errors.Action afterSeal)
+      throws IOException {
     OnceFs fs = session.client();
     // The writer that was just fenced may have appended since the lookup.
     long length = appender.lastSequence() == 0 ? file.length() : fs.stat(file.id()).length();
     Errors.Action afterClose =
         () -> {
           seal(fs, file);
-          last.run();
+          afterSeal.run();
         };
     OnceFsOutputStream stream;
     if (request.writer() == null) {
@@ -224,7 +230,8 @@ final class OutputStreams implements Closeable {
   }
 
   /**
-   * In a secure cluster a plain name belongs to the file's owner, so other users need their own.
+   * Takes the file's lease. In a secure cluster an unqualified writer name belongs to the file's
+   * owner, so other users take a lease under their own name.
    */
   private Appender lease(OnceFs fs, FileInfo file) throws IOException {
     try {
@@ -234,7 +241,10 @@ final class OutputStreams implements Closeable {
     }
   }
 
-  /** The data is durable already, so this fails only if the file is gone. */
+  /**
+   * Seals the file's last chunk. The data is already durable, so this fails only if the file was
+   * deleted.
+   */
   private static void seal(OnceFs fs, FileInfo file) throws NotFound {
     try {
       fs.seal(file.id());
@@ -265,7 +275,10 @@ final class OutputStreams implements Closeable {
     fs.seal(file.id());
   }
 
-  /** Fences all that the user may fence, before it reports one that it may not. */
+  /**
+   * Fences the active named writers. If permission is denied for one, it fences the others and then
+   * throws.
+   */
   private static void fenceAll(FileWriters writers) throws OnceFsException {
     PermissionDenied denied = null;
     for (WriterInfo each : writers.list()) {

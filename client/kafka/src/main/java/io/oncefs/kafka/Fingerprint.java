@@ -12,8 +12,8 @@ record Fingerprint(long offset, long timestamp) {
   /**
    * Takes the fingerprint from Kafka, because a transform may have changed a record's timestamp.
    *
-   * @param offset of a record that was just consumed; the fingerprint is not after it
-   * @param timestamp of that record, as a hint for finding a recent fingerprint
+   * @param offset the offset of a record that was just consumed; the fingerprint is not after it
+   * @param timestamp the timestamp of that record, as a hint for finding a recent fingerprint
    * @return null if Kafka has no such record any more
    */
   static @Nullable Fingerprint take(PartitionLog log, long offset, @Nullable Long timestamp) {

@@ -52,7 +52,9 @@ public record CallContext(
 
   /** The ways in which a caller is identified. */
   public enum Method {
-    /** Not at all: the server admits plaintext, and no file permissions apply. */
+    /**
+     * The caller is not authenticated: the server admits plaintext, and no file permissions apply.
+     */
     NONE,
     CERTIFICATE,
     /** By a bearer token, which the masters or an identity provider issued. */

@@ -9,7 +9,7 @@ import java.util.Objects;
  *
  * @param millis the wall-clock time of its log entry
  * @param kind {@code SEAL} or {@code TRANSACTION}
- * @param id of the chunk or the transaction
+ * @param id the id of the chunk or the transaction
  * @param outcome {@code SEALED}, or the state of the transaction
  * @param bytes the length of the chunk, or what the transaction appended
  */

@@ -5,6 +5,7 @@ import io.oncefs.protocol.FileProperties.Retention;
 /**
  * The retention that is set on a file or directory.
  *
- * @param sinceClusterTimeMillis when it was set, in {@linkplain Stamp#clusterTimeMillis cluster time}
+ * @param sinceClusterTimeMillis when it was set, in {@linkplain Stamp#clusterTimeMillis cluster
+ *     time}
  */
 public record RetentionRow(Retention retention, long sinceClusterTimeMillis) {}

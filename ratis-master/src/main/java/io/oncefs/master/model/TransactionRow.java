@@ -7,10 +7,11 @@ import io.oncefs.protocol.TransactionStatus;
  * Stamp#clusterTimeMillis cluster time}.
  *
  * @param dueClusterTimeMillis its deadline while it is undecided; afterwards, when it is forgotten
- * @param stuckClusterTimeMillis from when on it counts as stuck while it is prepared; 0 if it was never
- *     prepared
+ * @param stuckClusterTimeMillis from when on it counts as stuck while it is prepared; 0 if it was
+ *     never prepared
  */
-public record TransactionRow(TransactionStatus status, long dueClusterTimeMillis, long stuckClusterTimeMillis) {
+public record TransactionRow(
+    TransactionStatus status, long dueClusterTimeMillis, long stuckClusterTimeMillis) {
 
   public long id() {
     return status.id();

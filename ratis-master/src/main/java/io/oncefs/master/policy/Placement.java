@@ -53,7 +53,7 @@ public final class Placement {
    * @param openChunks its replicas of open chunks
    * @param openPrimaries the open chunks that it is the primary of
    */
-  public record Site(
+  public record Target(
       ServerRow server,
       boolean trusted,
       boolean warm,
@@ -86,19 +86,19 @@ public final class Placement {
   /**
    * Describes how the preceding chunk ended.
    *
-   * @param primary its primary, which {@link Site#openPrimaries} still counts
+   * @param primary its primary, which {@link Target#openPrimaries} still counts
    * @param afterFailure whether another chunkserver should become the primary, if there is one.
    *     Otherwise the same one is preferred unless it has more primaries than the others. It has
    *     the writer table in memory, learns of the chunk in the reply to its seal request, and is
    *     connected to the writers.
    */
   public record PreviousChunk(StoreId primary, boolean afterFailure) {
-    private boolean prefers(Site site) {
-      return !afterFailure && site.server().store().equals(primary);
+    private boolean prefers(Target target) {
+      return !afterFailure && target.server().store().equals(primary);
     }
 
-    private boolean avoids(Site site) {
-      return afterFailure && site.server().store().equals(primary);
+    private boolean avoids(Target target) {
+      return afterFailure && target.server().store().equals(primary);
     }
   }
 
@@ -108,50 +108,52 @@ public final class Placement {
    *
    * @param entropy breaks ties
    */
-  public static List<Candidate> choose(List<Site> servers, Request request, long entropy) {
-    List<Site> ranked = new ArrayList<>();
-    for (Site site : servers) {
-      if (site.hasRoom(request.capacityBytes())) {
-        ranked.add(site);
+  public static List<Candidate> choose(List<Target> servers, Request request, long entropy) {
+    List<Target> ranked = new ArrayList<>();
+    for (Target target : servers) {
+      if (target.hasRoom(request.capacityBytes())) {
+        ranked.add(target);
       }
     }
     shuffle(ranked, new SplittableRandom(entropy));
-    ToLongFunction<Site> rank = rank(request.affinity(), ranked, Site::openChunks);
-    Predicate<Site> nearlyFull = lowOnSpace(ranked);
+    ToLongFunction<Target> rank = rank(request.affinity(), ranked, Target::openChunks);
+    Predicate<Target> nearlyFull = lowOnSpace(ranked);
     ranked.sort(
-        Comparator.comparing(Site::trusted)
+        Comparator.comparing(Target::trusted)
             .reversed()
             .thenComparingLong(
-                site ->
-                    nearlyFull.test(site) ? PlacementAffinity.INDIFFERENT : rank.applyAsLong(site))
-            .thenComparing(Site::load));
+                target ->
+                    nearlyFull.test(target)
+                        ? PlacementAffinity.INDIFFERENT
+                        : rank.applyAsLong(target))
+            .thenComparing(Target::load));
     Set<String> chunkservers = new HashSet<>();
     // Only the best disk of each chunkserver is a candidate.
-    ranked.removeIf(site -> !chunkservers.add(site.server().chunkserver()));
-    int trusted = (int) ranked.stream().filter(Site::trusted).count();
+    ranked.removeIf(target -> !chunkservers.add(target.server().chunkserver()));
+    int trusted = (int) ranked.stream().filter(Target::trusted).count();
     int eligible = Math.min(ranked.size(), Math.max(trusted, request.minimum()));
-    List<Site> chosen = spread(ranked.subList(0, eligible), request.goal());
+    List<Target> chosen = spread(ranked.subList(0, eligible), request.goal());
     putPrimaryFirst(chosen, request);
     return chosen.stream()
-        .map(site -> new Candidate(site.server().store(), site.server().generation()))
+        .map(target -> new Candidate(target.server().store(), target.server().generation()))
         .toList();
   }
 
   /** Counts the chunkservers of these stores, which is how many replicas they can take. */
-  public static int chunkservers(Stream<Site> servers) {
-    return (int) servers.map(site -> site.server().chunkserver()).distinct().count();
+  public static int chunkservers(Stream<Target> servers) {
+    return (int) servers.map(target -> target.server().chunkserver()).distinct().count();
   }
 
   /**
    * Ranks by affinity, but ignores it for chunkservers that are far more loaded than the others.
    */
-  private static ToLongFunction<Site> rank(
-      PlacementAffinity affinity, List<Site> servers, ToIntFunction<Site> loadOf) {
-    int fewest = servers.stream().filter(Site::trusted).mapToInt(loadOf).min().orElse(0);
+  private static ToLongFunction<Target> rank(
+      PlacementAffinity affinity, List<Target> servers, ToIntFunction<Target> loadOf) {
+    int fewest = servers.stream().filter(Target::trusted).mapToInt(loadOf).min().orElse(0);
     int most = fewest + Math.max(AFFINITY_EXCESS_MAX, fewest);
-    return site ->
-        loadOf.applyAsInt(site) < most
-            ? affinity.rank(site.server().store())
+    return target ->
+        loadOf.applyAsInt(target) < most
+            ? affinity.rank(target.server().store())
             : PlacementAffinity.INDIFFERENT;
   }
 
@@ -159,13 +161,13 @@ public final class Placement {
    * Returns a test for chunkservers with less than half of the median free space. Affinity is
    * ignored for them.
    */
-  private static Predicate<Site> lowOnSpace(List<Site> servers) {
-    long[] free = servers.stream().mapToLong(Site::freeBytes).sorted().toArray();
+  private static Predicate<Target> lowOnSpace(List<Target> servers) {
+    long[] free = servers.stream().mapToLong(Target::freeBytes).sorted().toArray();
     long median = free.length == 0 ? 0 : free[free.length / 2];
-    return site -> site.freeBytes() < median / 2;
+    return target -> target.freeBytes() < median / 2;
   }
 
-  private static void shuffle(List<Site> servers, SplittableRandom random) {
+  private static void shuffle(List<Target> servers, SplittableRandom random) {
     for (int i = servers.size() - 1; i > 0; i--) {
       Collections.swap(servers, i, random.nextInt(i + 1));
     }
@@ -175,15 +177,16 @@ public final class Placement {
    * Takes the best of each rack before the second best of any. So no rack has two more replicas
    * than another rack that could have taken one.
    */
-  private static List<Site> spread(List<Site> ranked, int goal) {
-    List<Site> remaining = new ArrayList<>(ranked);
-    List<Site> chosen = new ArrayList<>();
+  private static List<Target> spread(List<Target> ranked, int goal) {
+    List<Target> remaining = new ArrayList<>(ranked);
+    List<Target> chosen = new ArrayList<>();
     Map<String, Integer> onRack = new HashMap<>();
     while (chosen.size() < goal && !remaining.isEmpty()) {
-      Site next =
+      Target next =
           Collections.min(
               remaining,
-              Comparator.comparing((Site site) -> onRack.getOrDefault(site.server().rack(), 0)));
+              Comparator.comparing(
+                  (Target target) -> onRack.getOrDefault(target.server().rack(), 0)));
       remaining.remove(next);
       onRack.merge(next.server().rack(), 1, Integer::sum);
       chosen.add(next);
@@ -191,18 +194,18 @@ public final class Placement {
     return chosen;
   }
 
-  private static void putPrimaryFirst(List<Site> chosen, Request request) {
+  private static void putPrimaryFirst(List<Target> chosen, Request request) {
     PreviousChunk previous = request.previous();
-    Predicate<Site> avoided = site -> previous != null && previous.avoids(site);
-    Predicate<Site> preferred = site -> previous != null && previous.prefers(site);
+    Predicate<Target> avoided = target -> previous != null && previous.avoids(target);
+    Predicate<Target> preferred = target -> previous != null && previous.prefers(target);
     chosen.stream()
         .min(
             Comparator.comparing(avoided::test)
-                .thenComparing(Comparator.comparing(Site::trusted).reversed())
-                .thenComparing(Comparator.comparing(Site::warm).reversed())
-                .thenComparingLong(rank(request.affinity(), chosen, Site::openPrimaries))
-                .thenComparing(site -> site.openPrimaries() - (preferred.test(site) ? 1 : 0))
-                .thenComparing(site -> !preferred.test(site)))
+                .thenComparing(Comparator.comparing(Target::trusted).reversed())
+                .thenComparing(Comparator.comparing(Target::warm).reversed())
+                .thenComparingLong(rank(request.affinity(), chosen, Target::openPrimaries))
+                .thenComparing(target -> target.openPrimaries() - (preferred.test(target) ? 1 : 0))
+                .thenComparing(target -> !preferred.test(target)))
         .ifPresent(primary -> Collections.swap(chosen, 0, chosen.indexOf(primary)));
   }
 }

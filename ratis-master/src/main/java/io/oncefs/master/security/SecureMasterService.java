@@ -254,7 +254,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
         request instanceof MasterRequest.Change change && !(change instanceof TransactionChange)
             ? NamespaceOperations.paths(change)
             : List.of();
-    // Whoever knows a request id can have its result repeated.
+    // Omit the request id, because anyone who knows it can have the result repeated.
     return paths.isEmpty()
         ? REQUEST_ID.matcher(request.toString()).replaceFirst("")
         : String.join(" ", paths);

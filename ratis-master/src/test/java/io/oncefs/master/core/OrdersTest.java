@@ -210,7 +210,7 @@ class OrdersTest {
                             (store, each) -> false,
                             (store, each) -> false,
                             (row, leaving) -> true),
-                        looked -> looked == 10));
+                        scanned -> scanned == 10));
     assertEquals(1, cancellations.size());
     settle(4, number, Kind.COPIED, AT);
     cancellations.forEach(state::apply);

@@ -115,7 +115,9 @@ class CopyPlannerTest {
 
   private List<CopyPlan> planned(int chunks) {
     reads.clear();
-    return state.read(rows -> round.step(view(counted(rows)), looked -> looked == chunks)).stream()
+    return state
+        .read(rows -> round.step(view(counted(rows)), scanned -> scanned == chunks))
+        .stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())

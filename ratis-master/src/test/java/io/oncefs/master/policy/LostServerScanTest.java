@@ -94,7 +94,7 @@ class LostServerScanTest {
 
   /** Returns the copies that a step orders which scans one chunk of the round. */
   private List<ChunkId> planned(RepairRound round) {
-    return state.read(rows -> round.step(view(rows), looked -> true)).stream()
+    return state.read(rows -> round.step(view(rows), scanned -> true)).stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())

@@ -12,7 +12,7 @@ import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.Placement.PreviousChunk;
 import io.oncefs.master.policy.Placement.Request;
-import io.oncefs.master.policy.Placement.Site;
+import io.oncefs.master.policy.Placement.Target;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ class PlacementTest {
   private static final long GIB = 1L << 30;
   private static final long CHUNK = 64L << 20;
 
-  private final List<Site> servers = new ArrayList<>();
+  private final List<Target> servers = new ArrayList<>();
   private PlacementAffinity affinity = PlacementAffinity.none();
 
   @Test
@@ -76,13 +76,13 @@ class PlacementTest {
 
   @Test
   void keepsThePrimaryUnlessItHasMorePrimariesThanOthers() {
-    addLeading(1, 4);
-    addLeading(2, 3);
-    addLeading(3, 4);
+    addWithPrimaries(1, 4);
+    addWithPrimaries(2, 3);
+    addWithPrimaries(3, 4);
     for (long entropy = 0; entropy < 50; entropy++) {
       assertEquals(1, choose(3, 2, new PreviousChunk(store(1), false), entropy).get(0));
     }
-    servers.set(0, leading(1, 5));
+    servers.set(0, withPrimaries(1, 5));
     for (long entropy = 0; entropy < 50; entropy++) {
       assertEquals(2, choose(3, 2, new PreviousChunk(store(1), false), entropy).get(0));
     }
@@ -90,7 +90,7 @@ class PlacementTest {
 
   @Test
   void aNewlyStartedServerIsPrimaryOnlyAsALastResort() {
-    servers.add(new Site(server(1, "a"), true, false, 100 * GIB, 0, 0));
+    servers.add(new Target(server(1, "a"), true, false, 100 * GIB, 0, 0));
     add(2, "a", 7);
     add(3, "a", 7);
     for (long entropy = 0; entropy < 50; entropy++) {
@@ -110,11 +110,11 @@ class PlacementTest {
     servers.remove(1);
     List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
     assertEquals(2, chosen.size());
-    assertEquals(1, chosen.get(0), "and is not the primary");
+    assertEquals(1, chosen.get(0), "the untrusted server is not the primary");
   }
 
   @Test
-  void whateverTheClusterReplicasAreSpreadOverItsRacks() {
+  void spreadsReplicasOverTheRacksOfRandomClusters() {
     for (long seed = 0; seed < 2_000; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       servers.clear();
@@ -128,8 +128,10 @@ class PlacementTest {
       assertEquals(chosen.size(), new HashSet<>(chosen).size());
       Map<String, Long> taken = perRack(chosen);
       Map<String, Long> available =
-          perRack(servers.stream().map(site -> (int) site.server().store().id().low()).toList());
-      assertEquals(Math.min(goal, available.size()), taken.size(), "as many racks as can be");
+          perRack(
+              servers.stream().map(target -> (int) target.server().store().id().low()).toList());
+      assertEquals(
+          Math.min(goal, available.size()), taken.size(), "as many racks as possible are used");
       long most = Collections.max(taken.values());
       available.forEach(
           (rack, count) ->
@@ -148,26 +150,30 @@ class PlacementTest {
   @Test
   void aServerWithoutSpaceIsNotTaken() {
     add(1, "a", 0);
-    servers.add(new Site(server(2, "a"), true, true, 4 * CHUNK - 1, 0, 0));
-    servers.add(new Site(server(3, "a"), true, true, 4 * CHUNK, 0, 0));
+    servers.add(new Target(server(2, "a"), true, true, 4 * CHUNK - 1, 0, 0));
+    servers.add(new Target(server(3, "a"), true, true, 4 * CHUNK, 0, 0));
     assertEquals(Set.of(1, 3), new HashSet<>(choose(3, 1, (PreviousChunk) null, 1)));
   }
 
   @Test
-  void tailsOfOneClientLieTogetherAndClientsAreSpread() {
+  void placesOneClientsTailsTogetherAndSpreadsTheClients() {
     for (int i = 1; i <= 12; i++) {
       add(i, "rack" + i % 3, i);
     }
-    Map<List<Integer>, Integer> together = new HashMap<>();
+    Map<List<Integer>, Integer> clientsByPrimary = new HashMap<>();
     for (int client = 0; client < 1_000; client++) {
       affinity = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
       List<Integer> chosen = choose(3, 2, (PreviousChunk) null, client);
-      assertEquals(chosen, choose(3, 2, (PreviousChunk) null, -client), "whatever the entropy");
+      assertEquals(
+          chosen,
+          choose(3, 2, (PreviousChunk) null, -client),
+          "the choice does not depend on the entropy");
       assertEquals(3, perRack(chosen).size());
-      together.merge(chosen.subList(0, 1), 1, Integer::sum);
+      clientsByPrimary.merge(chosen.subList(0, 1), 1, Integer::sum);
     }
-    assertEquals(12, together.size());
-    assertTrue(Collections.max(together.values()) < 2 * 1_000 / 12, together::toString);
+    assertEquals(12, clientsByPrimary.size());
+    assertTrue(
+        Collections.max(clientsByPrimary.values()) < 2 * 1_000 / 12, clientsByPrimary::toString);
   }
 
   @Test
@@ -177,7 +183,7 @@ class PlacementTest {
     }
     affinity = PlacementAffinity.of(new Id128(7, 7));
     List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
-    servers.removeIf(site -> !chosen.contains((int) site.server().store().id().low()));
+    servers.removeIf(target -> !chosen.contains((int) target.server().store().id().low()));
     assertEquals(chosen, choose(3, 2, (PreviousChunk) null, 2));
   }
 
@@ -189,18 +195,18 @@ class PlacementTest {
     }
     assertEquals(List.of(1, 2, 3), choose(3, 2, (PreviousChunk) null, 1));
     servers.set(
-        1, new Site(server(2, "a"), true, true, 100 * GIB, Placement.AFFINITY_EXCESS_MAX, 0));
+        1, new Target(server(2, "a"), true, true, 100 * GIB, Placement.AFFINITY_EXCESS_MAX, 0));
     assertFalse(choose(3, 2, (PreviousChunk) null, 1).contains(2));
   }
 
   @Test
   void affinityIgnoresAServerWithTooManyPrimaries() {
     affinity = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
-    addLeading(1, Placement.AFFINITY_EXCESS_MAX);
-    addLeading(2, 1);
-    addLeading(3, 1);
+    addWithPrimaries(1, Placement.AFFINITY_EXCESS_MAX);
+    addWithPrimaries(2, 1);
+    addWithPrimaries(3, 1);
     assertEquals(1, choose(3, 2, (PreviousChunk) null, 1).get(0));
-    servers.set(2, leading(3, 0));
+    servers.set(2, withPrimaries(3, 0));
     assertEquals(2, choose(3, 2, (PreviousChunk) null, 1).get(0));
   }
 
@@ -208,7 +214,7 @@ class PlacementTest {
   @Test
   void aMuchLargerServerDoesNotGetAllPrimaries() {
     for (int i = 1; i <= 5; i++) {
-      servers.add(new Site(server(i, "a"), true, true, (i == 5 ? 300 : 100) * GIB, 0, 0));
+      servers.add(new Target(server(i, "a"), true, true, (i == 5 ? 300 : 100) * GIB, 0, 0));
     }
     Map<Integer, Integer> placements = new HashMap<>();
     for (int client = 0; client < 1_000; client++) {
@@ -222,7 +228,7 @@ class PlacementTest {
   void affinityIgnoresANearlyFullServer() {
     affinity = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
     for (int i = 1; i <= 5; i++) {
-      servers.add(new Site(server(i, "a"), true, true, (i == 2 ? 49 : 100) * GIB, 0, 0));
+      servers.add(new Target(server(i, "a"), true, true, (i == 2 ? 49 : 100) * GIB, 0, 0));
     }
     List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
     assertTrue(chosen.containsAll(List.of(1, 3)), chosen::toString);
@@ -253,7 +259,7 @@ class PlacementTest {
       String host = "host" + disk / 3;
       ServerRow row =
           new ServerRow(store(disk), new Generation(1), host + ":" + disk, host + ":99", "", 0);
-      servers.add(new Site(row, true, true, 100 * GIB, 0, 0));
+      servers.add(new Target(row, true, true, 100 * GIB, 0, 0));
     }
     Set<Integer> used = new HashSet<>();
     for (long entropy = 0; entropy < 50; entropy++) {
@@ -270,18 +276,21 @@ class PlacementTest {
     for (int host = 1; host <= 3; host++) {
       ServerRow row =
           new ServerRow(store(host), new Generation(1), "h" + host + ":1", "localhost:3", "", 0);
-      servers.add(new Site(row, true, true, 100 * GIB, 0, 0));
+      servers.add(new Target(row, true, true, 100 * GIB, 0, 0));
     }
     assertEquals(3, choose(3, 2, (PreviousChunk) null, 0).size());
   }
 
-  private List<Integer> choose(int goal, int minimum, Integer notFirst, long entropy) {
+  private List<Integer> choose(int goal, int minimum, Integer failedPrimary, long entropy) {
     return choose(
-        goal, minimum, notFirst == null ? null : new PreviousChunk(store(notFirst), true), entropy);
+        goal,
+        minimum,
+        failedPrimary == null ? null : new PreviousChunk(store(failedPrimary), true),
+        entropy);
   }
 
-  private List<Integer> choose(int goal, int minimum, PreviousChunk before, long entropy) {
-    return Placement.choose(servers, new Request(goal, minimum, CHUNK, before, affinity), entropy)
+  private List<Integer> choose(int goal, int minimum, PreviousChunk previous, long entropy) {
+    return Placement.choose(servers, new Request(goal, minimum, CHUNK, previous, affinity), entropy)
         .stream()
         .map(Candidate::store)
         .map(store -> (int) store.id().low())
@@ -289,19 +298,19 @@ class PlacementTest {
   }
 
   private void add(int number, String rack, int openChunks) {
-    servers.add(new Site(server(number, rack), true, true, 100 * GIB, openChunks, 0));
+    servers.add(new Target(server(number, rack), true, true, 100 * GIB, openChunks, 0));
   }
 
-  private void addLeading(int number, int openPrimaries) {
-    servers.add(leading(number, openPrimaries));
+  private void addWithPrimaries(int number, int openPrimaries) {
+    servers.add(withPrimaries(number, openPrimaries));
   }
 
-  private static Site leading(int number, int openPrimaries) {
-    return new Site(server(number, "a"), true, true, 100 * GIB, 4, openPrimaries);
+  private static Target withPrimaries(int number, int openPrimaries) {
+    return new Target(server(number, "a"), true, true, 100 * GIB, 4, openPrimaries);
   }
 
   private void addUntrusted(int number) {
-    servers.add(new Site(server(number, "a"), false, true, 100 * GIB, 0, 0));
+    servers.add(new Target(server(number, "a"), false, true, 100 * GIB, 0, 0));
   }
 
   private static ServerRow server(int number, String rack) {

@@ -27,12 +27,12 @@ class RepairRoundTest {
   private final RepairRound round = new RepairRound(2);
 
   /**
-   * Runs a round in which the second server is readable but does not count, and has this admin
-   * state.
+   * Runs a round in which the second server has this admin state. Its replicas are readable, but do
+   * not count towards the replication goal.
    */
   private List<Command> round(AdminState adminState) {
     List<Command> commands =
-        state.read(rows -> round.step(view(rows, adminState), looked -> looked == 10));
+        state.read(rows -> round.step(view(rows, adminState), scanned -> scanned == 10));
     assertTrue(round.isComplete());
     return commands;
   }
@@ -65,7 +65,7 @@ class RepairRoundTest {
     IntStream.rangeClosed(1, 3).forEach(each -> state.register(each, 1));
     state.openTail(state.create("/f"), null, candidate(1, 1), candidate(3, 1));
     assign(AdminState.LEAVING);
-    state.read(rows -> round.step(view(rows, AdminState.LEAVING), looked -> true));
+    state.read(rows -> round.step(view(rows, AdminState.LEAVING), scanned -> true));
     assertFalse(round.isComplete());
   }
 
@@ -88,7 +88,7 @@ class RepairRoundTest {
     assertEquals(List.of(), round(AdminState.LEAVING));
   }
 
-  /** It may have received a replica of a chunk that the round had already scanned. */
+  /** The server may have received a replica of a chunk that the round had already scanned. */
   @Test
   void aServerThatWasInServiceDuringTheRoundIsNotDecommissioned() {
     startRoundWhileDecommissioning();
@@ -107,9 +107,9 @@ class RepairRoundTest {
   @Test
   void aRunningDecommissionedServerLeavesTheRoundClean() {
     assertEquals(List.of(), round(AdminState.LEFT));
-    assertTrue(round.isClean(), "nothing can be there");
+    assertTrue(round.isClean(), "a decommissioned server holds no replicas");
     assertEquals(List.of(), round(AdminState.FORGOTTEN));
-    assertFalse(round.isClean(), "nobody has seen that it was emptied");
+    assertFalse(round.isClean(), "a forgotten server may still hold replicas");
   }
 
   @Test

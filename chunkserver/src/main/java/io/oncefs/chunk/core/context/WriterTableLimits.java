@@ -5,14 +5,15 @@ import static io.oncefs.common.Checks.argument;
 /**
  * The limits on the memory and lifetime of open chunks and their writer tables.
  *
- * @param bytesMax the budget for all chunks that a server leads
+ * @param bytesMax the budget for all chunks of which a server is the primary
  * @param smallBytes tables up to this size are counted, but never refused
  * @param chunkBytes the memory of an open chunk without its table, on all its servers together
- * @param coldNanos a chunk without appends for this long is closed first under pressure; also the
- *     interval of a primary's check
- * @param idleNanos the same for a chunk with a small table, unless the budget is far exceeded
- * @param agedNanos a chunk that has been open for longer is sealed. While it is open, the servers
- *     must remember the fate of every newer chunk.
+ * @param coldNanos a chunk without appends for this long is closed first when memory is short. It
+ *     is also the interval of a primary's memory check.
+ * @param idleNanos replaces {@code coldNanos} for a chunk with a small table, unless the budget is
+ *     far exceeded
+ * @param agedNanos a chunk that has been open for longer is sealed. An open chunk keeps the chunk
+ *     id floor from rising, so the servers must keep the fences of all newer chunks.
  */
 public record WriterTableLimits(
     long bytesMax,

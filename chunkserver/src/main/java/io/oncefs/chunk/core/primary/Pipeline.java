@@ -80,7 +80,7 @@ final class Pipeline {
     if (batch == null) {
       batch = find(sent, lsn);
     }
-    invariant(batch != null, "nothing is under way at LSN %s", lsn);
+    invariant(batch != null, "no batch is in flight at LSN %s", lsn);
     java.util.Objects.requireNonNull(batch).addWaiter(waiter);
   }
 
@@ -171,7 +171,7 @@ final class Pipeline {
     sentRecords -= oldest.records();
     invariant(
         oldest.lsn() == committedAt.lsn() && oldest.after().length() >= committedAt.length(),
-        "c goes from %s to %s",
+        "the committed position moves from %s to %s",
         committedAt,
         oldest.after());
     committedAt = oldest.after();

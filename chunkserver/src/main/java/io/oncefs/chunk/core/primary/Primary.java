@@ -341,7 +341,7 @@ public final class Primary {
     Position at = pipeline.committedAt();
     invariant(
         localReplica.staged().equals(at),
-        "%s: own replica at %s, c is %s",
+        "%s: the local replica is at %s, but the committed position is %s",
         chunk,
         localReplica.staged(),
         at);

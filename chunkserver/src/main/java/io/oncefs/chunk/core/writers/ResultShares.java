@@ -24,7 +24,7 @@ final class ResultShares {
     int tooMany = longest + 1;
     while (tooMany - fits > 1) {
       int middle = (fits + tooMany) >>> 1;
-      if (kept(rows, middle) <= most) {
+      if (countWithLimit(rows, middle) <= most) {
         fits = middle;
       } else {
         tooMany = middle;
@@ -33,10 +33,10 @@ final class ResultShares {
     for (WriterEntry each : rows) {
       each.results().keepNewest(fits);
     }
-    return (int) kept(rows, fits);
+    return (int) countWithLimit(rows, fits);
   }
 
-  private static long kept(Collection<WriterEntry> rows, int share) {
+  private static long countWithLimit(Collection<WriterEntry> rows, int share) {
     long sum = 0;
     for (WriterEntry each : rows) {
       sum += Math.min(each.results().size(), share);

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  *       for failed preconditions. After any other failure, nothing more is sent.
  *   <li>A reply without an outcome proves nothing, so the record is sent again until its deadline.
  *       A record that was sent and then times out fails with {@link Kind#OUTCOME_UNKNOWN}.
- *   <li>A refusal is trusted only if it concerns the oldest unsettled record, and comes from a tail
- *       that a master reported after that record was offered.
+ *   <li>A refusal is trusted only if it concerns the oldest unsettled record. Unless it is {@link
+ *       RetryCause#FINAL}, it must also come from a tail that a master reported after that record
+ *       was offered.
  * </ul>
  *
  * @param <T> the ticket by which the driver identifies an append

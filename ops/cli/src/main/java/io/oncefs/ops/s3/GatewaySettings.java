@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * The settings of a gateway.
  *
- * @param address of the S3 port; the admin HTTP port is two above it
+ * @param address the address of the S3 port; the admin HTTP port is two above it
  * @param bind the interface to listen on
  * @param root the directory whose subdirectories are the buckets
  */

@@ -8,18 +8,19 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class UserHomeTest {
-  private static final Path ACCOUNT = Path.of(System.getProperty("user.home"));
+  private static final Path ACCOUNT_HOME = Path.of(System.getProperty("user.home"));
 
   @Test
-  void theVariableWinsUnlessOnlyTheAccountHasTheEntry() {
-    Map<String, String> elsewhere = Map.of("HOME", "/no/such/home");
+  void prefersTheHomeVariableUnlessOnlyTheAccountsHomeHasTheFile() {
+    Map<String, String> missingHome = Map.of("HOME", "/no/such/home");
 
     assertEquals(
-        Path.of("/no/such/home/data"), UserHome.resolve(elsewhere, "data", "no-such-entry"));
+        Path.of("/no/such/home/data"), UserHome.resolve(missingHome, "data", "no-such-entry"));
     assertEquals(
-        ACCOUNT.resolve("data"), UserHome.resolve(Map.of("HOME", "relative"), "data", "entry"));
+        ACCOUNT_HOME.resolve("data"),
+        UserHome.resolve(Map.of("HOME", "relative"), "data", "entry"));
     assertEquals(
-        Files.exists(ACCOUNT) ? ACCOUNT : Path.of("/no/such/home"),
-        UserHome.resolve(elsewhere, "", "."));
+        Files.exists(ACCOUNT_HOME) ? ACCOUNT_HOME : Path.of("/no/such/home"),
+        UserHome.resolve(missingHome, "", "."));
   }
 }

@@ -316,7 +316,7 @@ class AccessMatrixTest {
       socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
       socket.getInputStream().readAllBytes();
     } catch (SocketException | SSLException reset) {
-      // That is a way to hang up, too.
+      // A reset also means that the server has closed the connection.
     }
     return CLUSTER.audit.toString();
   }

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What chunkservers make of chunk tokens, on the gRPC port and on the bulk port. */
+/** Tests how chunkservers check chunk tokens, on the gRPC port and on the bulk port. */
 class ChunkTokensTest {
   @RegisterExtension
   static final SecureCluster CLUSTER =

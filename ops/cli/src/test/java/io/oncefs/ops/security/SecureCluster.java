@@ -175,7 +175,7 @@ public final class SecureCluster implements BeforeAllCallback, AfterAllCallback 
     return ask(calls, servers.masterAddresses().get(0), request);
   }
 
-  /** The same for the master at this address. */
+  /** Returns the reply of the master at this address, or the text of the call's failure. */
   static Object ask(GrpcMasterCalls calls, String master, MasterRequest request) throws Exception {
     CompletableFuture<Object> outcome = new CompletableFuture<>();
     calls.call(master, request, waitNanos(), completing(outcome));

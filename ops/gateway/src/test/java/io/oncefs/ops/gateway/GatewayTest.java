@@ -417,7 +417,7 @@ class GatewayTest {
   }
 
   @Test
-  void whatIsNotImplementedChangesNothing() throws Exception {
+  void anUnimplementedOperationChangesNothing() throws Exception {
     put("kept", "kept");
     String refused = "501 NotImplemented";
     for (String query :

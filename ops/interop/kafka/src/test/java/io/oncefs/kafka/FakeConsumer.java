@@ -21,7 +21,7 @@ final class FakeConsumer extends MockConsumer<byte[], byte[]> {
   /** The value of {@code auto.offset.reset}. */
   String resetPolicy = "earliest";
 
-  /** What the next question to a broker throws; null if it is answered. */
+  /** The exception that the next call to a broker throws; null if the call succeeds. */
   RuntimeException nextFailure;
 
   int wakeups;
@@ -71,7 +71,7 @@ final class FakeConsumer extends MockConsumer<byte[], byte[]> {
   @Override
   public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(
       Map<TopicPartition, Long> timestamps, Duration timeout) {
-    failIfTold();
+    throwNextFailure();
     Map<TopicPartition, OffsetAndTimestamp> found = new HashMap<>();
     timestamps.forEach(
         (partition, since) ->
@@ -93,12 +93,12 @@ final class FakeConsumer extends MockConsumer<byte[], byte[]> {
 
   private Map<TopicPartition, Long> offsets(
       Collection<TopicPartition> partitions, ToLongFunction<FakeLog> offset) {
-    failIfTold();
+    throwNextFailure();
     return partitions.stream()
         .collect(Collectors.toMap(each -> each, each -> offset.applyAsLong(logs.get(each))));
   }
 
-  private void failIfTold() {
+  private void throwNextFailure() {
     RuntimeException failure = nextFailure;
     nextFailure = null;
     if (failure != null) {

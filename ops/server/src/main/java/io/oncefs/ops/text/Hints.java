@@ -73,7 +73,7 @@ public record Hints(String launcher, String config, String masters) {
     }
   }
 
-  /** The same for the cluster that a file or a list of masters names; either may be empty. */
+  /** Returns hints for the cluster that a file or a list of masters names; either may be empty. */
   public Hints forCluster(String file, String addresses) {
     return new Hints(launcher, file, addresses);
   }

@@ -99,7 +99,7 @@ class DaemonSettingsTest {
   }
 
   @Test
-  void whatLivesOnTheHeapDoesNotOutgrowASmallOne() {
+  void scalesHeapBudgetsDownForASmallHeap() {
     Config large = MachineSettings.defaults(REFERENCE, 32, 8, 310 << 20);
     assertFalse(large.hasPath("oncefs.chunkserver.writer-table-bytes"));
     assertFalse(large.hasPath("oncefs.master.tables-rows"));

@@ -108,7 +108,8 @@ final class ChangeAccess {
   /** Says why the user may not make a valid change; null if it may. */
   static @Nullable Refused refusal(Change change, User user, Namespace namespace) {
     AccessCheck check = new AccessCheck(namespace.tables()::table, user);
-    // Not even for an administrator: a leaked token must end with its expiry or revocation.
+    // This applies to administrators too, because a leaked token must end with its expiry or
+    // revocation.
     check.require(
         !(change instanceof IssueToken && user.byToken()), "needs a certificate to issue a token");
     if (user.superuser()) {

@@ -54,7 +54,7 @@ public record OperationContext(
         null);
   }
 
-  /** The same for a change by this user. */
+  /** Returns a copy of this context for a change by this user. */
   OperationContext as(@Nullable User changer) {
     return new OperationContext(counters, namespace, extents, snapshots, changer);
   }

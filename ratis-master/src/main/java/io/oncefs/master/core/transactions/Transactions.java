@@ -242,7 +242,8 @@ public final class Transactions {
       return refusal;
     }
     added.forEach(each -> all.add(parts.stage(row.id(), each, now.wallMillis())));
-    return store(new TransactionRow(row.status().with(State.OPEN, all), row.dueClusterTimeMillis(), 0));
+    return store(
+        new TransactionRow(row.status().with(State.OPEN, all), row.dueClusterTimeMillis(), 0));
   }
 
   private Result prepare(TransactionRow row, PrepareTransaction prepare, Stamp now) {
@@ -290,7 +291,9 @@ public final class Transactions {
     }
     for (TransactionRow each : earlier) {
       abort(
-          each, each.dueClusterTimeMillis() <= now.clusterTimeMillis() ? State.EXPIRED : State.FENCED, now);
+          each,
+          each.dueClusterTimeMillis() <= now.clusterTimeMillis() ? State.EXPIRED : State.FENCED,
+          now);
     }
     List<Part> linked = written.stream().map(each -> parts.link(each, now.wallMillis())).toList();
     return answer(decide(row, State.COMMITTED, linked, now), true);

@@ -11,7 +11,7 @@ import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.policy.OverdueChunk;
 import io.oncefs.master.policy.Placement;
-import io.oncefs.master.policy.Placement.Site;
+import io.oncefs.master.policy.Placement.Target;
 import io.oncefs.master.policy.TailPolicy;
 import io.oncefs.runtime.Clock;
 import java.util.HashMap;
@@ -148,7 +148,7 @@ public final class OpenChunkMonitor {
     FileTree tree = new FileTree(rows);
     Registry registry = new Registry(rows);
     long now = clock.nanos();
-    List<Site> trusted = serverLoad.live(rows).stream().filter(Site::trusted).toList();
+    List<Target> trusted = serverLoad.live(rows).stream().filter(Target::trusted).toList();
     Map<Long, Integer> serversByCapacity = new HashMap<>();
     return new TailPolicy(
         registry::row,
@@ -160,7 +160,7 @@ public final class OpenChunkMonitor {
                 chunk.capacity(), bytes -> countServersWithSpace(trusted, bytes)));
   }
 
-  private static int countServersWithSpace(List<Site> servers, long capacityBytes) {
-    return Placement.chunkservers(servers.stream().filter(site -> site.hasRoom(capacityBytes)));
+  private static int countServersWithSpace(List<Target> servers, long capacityBytes) {
+    return Placement.chunkservers(servers.stream().filter(target -> target.hasRoom(capacityBytes)));
   }
 }

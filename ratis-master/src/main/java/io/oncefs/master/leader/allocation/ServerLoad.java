@@ -14,7 +14,7 @@ import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.HeartbeatReport;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.policy.Placement;
-import io.oncefs.master.policy.Placement.Site;
+import io.oncefs.master.policy.Placement.Target;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.Entropy;
@@ -105,7 +105,7 @@ public final class ServerLoad {
   List<Candidate> choose(
       RowSource rows, FileId file, List<StoreId> from, Placement.Request request) {
     pendingPlacements.drop(file);
-    List<Site> live = live(rows);
+    List<Target> live = live(rows);
     if (Placement.chunkservers(live.stream().filter(each -> isEligible(each, request)))
         < request.minimum()) {
       live =
@@ -120,17 +120,17 @@ public final class ServerLoad {
     return chosen;
   }
 
-  private static boolean isEligible(Site site, Placement.Request request) {
-    return site.trusted() && site.hasRoom(request.capacityBytes());
+  private static boolean isEligible(Target target, Placement.Request request) {
+    return target.trusted() && target.hasRoom(request.capacityBytes());
   }
 
   /** Returns the chunkservers that accept new replicas and hold a lease. */
-  List<Site> live(RowSource rows) {
+  List<Target> live(RowSource rows) {
     return live(rows, AdminState::acceptsNewReplicas);
   }
 
-  private List<Site> live(RowSource rows, Predicate<AdminState> accepted) {
-    List<Site> servers = new ArrayList<>();
+  private List<Target> live(RowSource rows, Predicate<AdminState> accepted) {
+    List<Target> servers = new ArrayList<>();
     long now = clock.nanos();
     OpenChunkCounts chosen = pendingPlacements.load(now);
     ServerList serverList = views.serverList(rows);
@@ -140,7 +140,7 @@ public final class ServerLoad {
           && accepted.test(serverList.adminState(server.store()).at(proposer.clusterTimeMillis()))
           && liveness.isLive(server.store(), now)) {
         servers.add(
-            new Site(
+            new Target(
                 server,
                 liveness.isTrusted(server, now),
                 liveness.isWarm(server.store(), now),

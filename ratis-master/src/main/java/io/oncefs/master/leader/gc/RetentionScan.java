@@ -38,7 +38,7 @@ final class RetentionScan {
 
   private record Visit(FileId directory, String after) {}
 
-  /** What one call found to do. */
+  /** The trims and seals that one call found to be due. */
   record Work(List<Command.TrimExpired> trims, List<ChunkId> seals) {}
 
   private final Deque<Visit> directories = new ArrayDeque<>();
@@ -137,6 +137,8 @@ final class RetentionScan {
    */
   private static long age(ChunkRow chunk, RetentionRow row, long clusterTimeMillis) {
     return clusterTimeMillis
-        - (chunk.clusterTimeMillis() == 0 ? row.sinceClusterTimeMillis() : chunk.clusterTimeMillis());
+        - (chunk.clusterTimeMillis() == 0
+            ? row.sinceClusterTimeMillis()
+            : chunk.clusterTimeMillis());
   }
 }

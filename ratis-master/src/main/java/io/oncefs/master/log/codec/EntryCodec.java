@@ -37,7 +37,8 @@ public final class EntryCodec {
   public static LogEntry decode(byte[] bytes) {
     try {
       Entries.Entry entry = Entries.Entry.parseFrom(bytes);
-      return new LogEntry(new Stamp(entry.getWallMillis(), entry.getClusterTimeMillis()), command(entry));
+      return new LogEntry(
+          new Stamp(entry.getWallMillis(), entry.getClusterTimeMillis()), command(entry));
     } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
       throw new InvariantBroken("malformed log entry: " + malformed);
     }

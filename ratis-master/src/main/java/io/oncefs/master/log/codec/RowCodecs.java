@@ -181,7 +181,10 @@ public final class RowCodecs {
 
   private static TrashRow read(TableRows.TrashRow from) {
     return new TrashRow(
-        new FileId(from.getFile()), from.getPath(), from.getDeletedMillis(), from.getClusterTimeMillis());
+        new FileId(from.getFile()),
+        from.getPath(),
+        from.getDeletedMillis(),
+        from.getClusterTimeMillis());
   }
 
   private static TableRows.DutyRow write(AdminStateRow row) {

@@ -14,7 +14,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.policy.HeartbeatReport;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.policy.OverdueChunk;
-import io.oncefs.master.policy.Placement.Site;
+import io.oncefs.master.policy.Placement.Target;
 import io.oncefs.master.service.MasterCluster;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -115,6 +115,6 @@ class OpenChunkMonitorTest {
   }
 
   private List<Integer> replicas() {
-    return views.read(serverLoad::live).stream().map(Site::openChunks).toList();
+    return views.read(serverLoad::live).stream().map(Target::openChunks).toList();
   }
 }

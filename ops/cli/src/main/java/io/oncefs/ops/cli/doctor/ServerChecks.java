@@ -40,7 +40,7 @@ final class ServerChecks {
   }
 
   /**
-   * What was found out.
+   * The results of the checks of one server.
    *
    * @param version null if the server did not answer
    */

@@ -18,7 +18,7 @@ public final class Destination {
   /**
    * Returns the path that the source gets.
    *
-   * @param name of the source; null if it has none
+   * @param name the name of the source; null if it has none
    */
   public static String resolve(OnceFs fs, String typed, @Nullable String name)
       throws OnceFsException, CommandFailure {

@@ -25,7 +25,10 @@ public record Operands(List<String> sources, String target) {
     return Globs.expand(fs, sources.stream().map(ClusterPath::normalize).toList());
   }
 
-  /** The same, but it keeps a final {@code /.}, which stands for the contents of a directory. */
+  /**
+   * Expands the operands for a copy. It keeps a final {@code /.}, which stands for the contents of
+   * a directory.
+   */
   public List<String> expandForCopy(OnceFs fs) throws OnceFsException {
     List<String> paths = new ArrayList<>();
     for (String typed : sources) {

@@ -90,8 +90,9 @@ public final class Appends {
   /**
    * Appends at an offset. At offset 0 it creates the object if that is missing.
    *
-   * @param requestId the same for all attempts of a request; null if the client sends none
-   * @param headers of an object that is created
+   * @param requestId an id that is the same for all attempts of a request; null if the client sends
+   *     none
+   * @param headers the headers of an object that is created
    * @return the digests of the object as of this append
    */
   public Digests append(

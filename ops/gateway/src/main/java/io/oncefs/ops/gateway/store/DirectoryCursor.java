@@ -42,7 +42,7 @@ final class DirectoryCursor {
   /**
    * Positions the cursor.
    *
-   * @param prefix of the names that are wanted
+   * @param prefix the prefix of the names that are wanted
    * @param from a name, or a name and a slash. The cursor returns the entries with greater keys,
    *     and the directory that has this key.
    * @param cost counts the requests to the masters and the entries that they return

@@ -45,7 +45,7 @@ public final class MultipartUploads {
   /**
    * An upload in progress.
    *
-   * @param algorithm of its checksums; empty for none
+   * @param algorithm the algorithm of its checksums; empty for none
    * @param fullObject whether the object's checksum is of its bytes, and not of the parts'
    *     checksums
    */

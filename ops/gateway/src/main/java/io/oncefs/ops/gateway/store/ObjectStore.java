@@ -94,7 +94,7 @@ public final class ObjectStore {
       try {
         return new Opened(info, info.file().directory() ? null : fs.channel(info.file().id()));
       } catch (NotFound replaced) {
-        // Look at its successor.
+        // The file was replaced, so retry with the new one.
       }
     }
     throw S3Error.contended(object.key());
@@ -301,7 +301,7 @@ public final class ObjectStore {
         directories.prune(object.parent());
         return;
       } catch (NotFound | PreconditionFailed changed) {
-        // Look again.
+        // The object has changed meanwhile, so retry.
       }
     }
     throw S3Error.contended(object.key());

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** What Hadoop's own suites do not cover. */
+/** Tests the behaviour that Hadoop's own contract suites do not cover. */
 class FileSystemTest {
   private static FileSystem fs;
   private Path directory;

@@ -52,7 +52,7 @@ final class BankAuditor implements Client {
         long invoked = context.now();
         boolean last = context.isStopping();
         if (last) {
-          // Bytes that were right when they were new must still be there.
+          // The last pass reads both files from the start, to detect later damage to old records.
           Arrays.stream(seen).forEach(each -> Arrays.fill(each, 0));
         }
         audit(fs, 0);
@@ -69,17 +69,17 @@ final class BankAuditor implements Client {
 
   private void audit(OnceFs fs, int file) throws IOException {
     String path = BankTeller.FILES.get(file);
-    long[] due = new long[tellers.size()];
-    Arrays.setAll(due, i -> Math.max(tellers.get(i).acknowledged(), seen[1 - file][i]));
+    long[] required = new long[tellers.size()];
+    Arrays.setAll(required, i -> Math.max(tellers.get(i).acknowledged(), seen[1 - file][i]));
     try (ReadChannel channel = fs.channel(path)) {
       long position = Arrays.stream(seen[file]).sum() * BankTeller.RECORD_BYTES;
-      ByteBuffer fresh = ByteBuffer.allocate(Math.toIntExact(channel.size() - position));
-      while (fresh.hasRemaining()) {
-        channel.read(fresh, position + fresh.position());
+      ByteBuffer unread = ByteBuffer.allocate(Math.toIntExact(channel.size() - position));
+      while (unread.hasRemaining()) {
+        channel.read(unread, position + unread.position());
       }
-      for (fresh.flip(); fresh.hasRemaining(); ) {
-        int teller = Math.toIntExact(fresh.getLong());
-        long sequence = fresh.getLong();
+      for (unread.flip(); unread.hasRemaining(); ) {
+        int teller = Math.toIntExact(unread.getLong());
+        long sequence = unread.getLong();
         if (sequence != seen[file][teller] + 1) {
           throw new IllegalStateException(
               path + " has transfer " + sequence + " after " + seen[file][teller]);
@@ -87,9 +87,10 @@ final class BankAuditor implements Client {
         seen[file][teller] = sequence;
       }
     }
-    for (int i = 0; i < due.length; i++) {
-      if (seen[file][i] < due[i]) {
-        throw new IllegalStateException(path + " lacks transfer " + due[i] + " of teller " + i);
+    for (int i = 0; i < required.length; i++) {
+      if (seen[file][i] < required[i]) {
+        throw new IllegalStateException(
+            path + " lacks transfer " + required[i] + " of teller " + i);
       }
     }
   }

@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code chaos-detour}. It is hidden, because only {@code chaos} starts it, in a server's network
- * namespace. It exits when its standard input closes.
+ * Runs a {@link FaultProxy} in front of a server. The command is hidden, because only {@code chaos}
+ * starts it, in the server's network namespace. It exits when its standard input closes.
  */
 @Command(
     name = "chaos-detour",
@@ -36,11 +36,11 @@ public final class ChaosDetourCommand implements Callable<Integer> {
   private int port;
 
   @Parameters(index = "2", paramLabel = "PORT", description = "The port that the proxy listens on.")
-  private int listen;
+  private int proxyPort;
 
   @Parameters(
       index = "3",
-      paramLabel = "HARM",
+      paramLabel = "FAULT",
       description = "The fault: ${COMPLETION-CANDIDATES}.")
   private ProxyFault fault = ProxyFault.DELAY;
 
@@ -70,7 +70,7 @@ public final class ChaosDetourCommand implements Callable<Integer> {
             host.clock(),
             seed);
     Threads.start("parent", ChaosDetourCommand::exitWithParent);
-    proxy.serve(serverHost, listen, () -> options.say("ready"));
+    proxy.serve(serverHost, proxyPort, () -> options.say("ready"));
     return 0;
   }
 

@@ -26,7 +26,10 @@ final class DecisionOracle {
   /** The undecided transactions that have a part for the journal. */
   private final Set<Long> inJournal = new HashSet<>();
 
-  /** Those whose journal was deleted, finished or truncated since. */
+  /**
+   * The transactions in {@link #inJournal} whose journal has since been deleted, finished or
+   * truncated.
+   */
   private final Set<Long> overtaken = new HashSet<>();
 
   /** Truncating an empty journal changes nothing. */

@@ -168,7 +168,7 @@ final class Teller extends BankActor {
           if (status.state() != State.PREPARED) {
             ended(status);
           } else if (random.nextInt(3) == 0) {
-            // It leaves the decision to the coordinator, and goes on.
+            // The teller leaves the decision to the coordinator, and continues.
             sequence = Math.max(sequence, status.sequence() + 1);
             next();
           } else {

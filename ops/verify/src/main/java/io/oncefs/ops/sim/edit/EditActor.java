@@ -20,7 +20,7 @@ abstract class EditActor extends Actor {
   }
 
   /**
-   * Looks a path up, and continues with the file there. If there is none, goes on to the next
+   * Looks a path up, and continues with the file there. If there is none, it starts the next
    * action.
    */
   final void withFile(String path, BiConsumer<FileStatus, ModelFile> action) {

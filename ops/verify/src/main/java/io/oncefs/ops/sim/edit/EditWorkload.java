@@ -83,7 +83,7 @@ public final class EditWorkload extends ActorWorkload {
     }
   }
 
-  /** Compares the settled cluster with the model, and runs the checks that were put off. */
+  /** Compares the settled cluster with the model, and runs the deferred checks. */
   @Override
   public void check(SimClient client) {
     Map<String, FileStatus> listed = new TreeMap<>();

@@ -150,7 +150,7 @@ final class EditedFileWriter extends EditActor {
     }
   }
 
-  /** A writer that has heard of its fence keeps hearing of it, for new and repeated numbers. */
+  /** Checks that a fenced writer stays fenced, for new and for repeated sequences. */
   private void afterFence(Opened old, Past record, Failure first, Runnable then) {
     boolean reported = first.kind() == Failure.Kind.WRITER_FENCED;
     if (!reported && first.earlier() == null) {

@@ -80,7 +80,7 @@ final class LogReader implements Closeable {
    * Continues after a position.
    *
    * @param generation 0 if nothing was shipped yet
-   * @param watermark of that generation or a later one
+   * @param watermark the watermark of that generation or a later one
    */
   LogReader(
       LogDirectory directory,

@@ -97,7 +97,8 @@ public final class LogShipper {
         Files.exists(kernel)
             ? Files.readString(kernel).strip()
             : InetAddress.getLocalHost().getHostName();
-    // The same name for every spelling of the directory. The log itself may be a changing link.
+    // Resolve the directory, so that every spelling of it gives the same name. The log itself may
+    // be a link that changes.
     Path real = log.resolveSibling(".").toRealPath().resolve(log.getFileName());
     String name = Printable.of("follow:" + host + ":" + real);
     return shorten(name);

@@ -37,14 +37,14 @@ public final class ClusterTree implements FileTree {
   /**
    * Uses a client, which the caller closes.
    *
-   * @param newFile for the files that are written
+   * @param newFile the settings of the files that are written
    * @param cloning whether a copy within this tree shares the chunks of its source
    */
   public ClusterTree(OnceFs fs, NewFile newFile, boolean cloning) {
     this(fs, newFile, cloning, Metadata.NONE);
   }
 
-  /** The same for a copy within the cluster. */
+  /** Creates a tree with the given handling of metadata, for a copy within the cluster. */
   public ClusterTree(OnceFs fs, NewFile newFile, boolean cloning, Metadata metadata) {
     this.metadata = metadata;
     this.cloning = cloning;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to a log while it is being followed. */
+/** Tests reading a log that changes while it is being followed. */
 class LogReaderTest {
   @TempDir private Path directory;
   private Path log;

@@ -4,8 +4,9 @@ import io.oncefs.ops.sim.cluster.SimClient;
 import java.util.function.Consumer;
 
 /**
- * Asks for the length of one account and then of another. The second must include every transfer
- * between the two that the first does, and all that were acknowledged before.
+ * Reads the length of one account and then of another, to check that transfers become visible
+ * atomically. A transfer between the two that is visible in the first must be visible in the
+ * second. Each length must also include everything that was acknowledged before it was requested.
  */
 final class Auditor extends BankActor {
 
@@ -19,11 +20,11 @@ final class Auditor extends BankActor {
     int second = (first + 1 + random.nextInt(BankWorkload.ACCOUNTS - 1)) % BankWorkload.ACCOUNTS;
     measure(
         first,
-        seen ->
+        firstLength ->
             measure(
                 second,
-                later -> {
-                  bank.atEnd(() -> compare(first, seen, second, later));
+                secondLength -> {
+                  bank.atEnd(() -> compare(first, firstLength, second, secondLength));
                   next();
                 }));
   }
@@ -47,16 +48,16 @@ final class Auditor extends BankActor {
         failure -> next());
   }
 
-  private void compare(int first, long seen, int second, long later) {
+  private void compare(int first, long firstLength, int second, long secondLength) {
     bank.offsets(first)
         .forEach(
             (posting, offset) -> {
               Long other = bank.offsets(second).get(posting);
               bank.require(
-                  offset >= seen
+                  offset >= firstLength
                       || other == null
-                      || (offset + posting.bytes().length <= seen
-                          && other + posting.bytes().length <= later),
+                      || (offset + posting.bytes().length <= firstLength
+                          && other + posting.bytes().length <= secondLength),
                   "a reader saw",
                   posting,
                   "in account",

@@ -23,11 +23,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Gives restored files and directories everything that their snapshot records, as far as the user
- * may set it, and names the rest.
+ * Restores the metadata that a snapshot records for files and directories, as far as the user may
+ * set it, and warns about the rest.
  *
- * <p>A target is narrowed before it gets content, and gets its final permissions last. What exists
- * already is changed only with {@code --force}, except that a directory is always narrowed.
+ * <p>A target's permissions are restricted before it gets content, and its final permissions are
+ * set last. An existing target is changed only with {@code --force}, except that a directory that
+ * is more open than in the snapshot is always restricted.
  */
 public final class RestoredMetadata implements Metadata {
   private static final int OWNER_ALL = 0b111_000_000;
@@ -42,8 +43,8 @@ public final class RestoredMetadata implements Metadata {
   private final Identity user;
   private final boolean admin;
 
-  /** The directories that had no entries, and so are restored also without force. */
-  private final Set<String> fresh = ConcurrentHashMap.newKeySet();
+  /** The directories that were empty, whose metadata is restored even without {@code --force}. */
+  private final Set<String> emptyDirectories = ConcurrentHashMap.newKeySet();
 
   private final Set<String> inexact = ConcurrentHashMap.newKeySet();
 
@@ -60,12 +61,16 @@ public final class RestoredMetadata implements Metadata {
     this.admin = user.role().equals("admin");
   }
 
-  /** Creates a missing directory that the snapshot does not have. Only the owner can enter it. */
-  public void makePrivateDirectory(String path, String ownerLike) throws OnceFsException {
+  /**
+   * Creates a missing directory that the snapshot does not have. Only its owner can enter it.
+   *
+   * @param ownerSource the path whose owner the directory gets
+   */
+  public void makePrivateDirectory(String path, String ownerSource) throws OnceFsException {
     fs.mkdir(path);
     if (!user.method().equals("none")) {
       fs.setPermissions(
-          path, new FilePermissions(fs.permissions(ownerLike).owner(), "", OWNER_ALL));
+          path, new FilePermissions(fs.permissions(ownerSource).owner(), "", OWNER_ALL));
       say.accept("created " + Printable.of(path) + " with mode 700; it is not in the snapshot");
     }
   }
@@ -75,11 +80,14 @@ public final class RestoredMetadata implements Metadata {
       throws OnceFsException, CommandFailure {
     FilePermissions saved = fs.permissions(source);
     FilePermissions current = fs.permissions(target);
-    boolean mine = admin || current.owner().equals(user.user());
-    // An empty directory that is more private than a new one was not made by a restore.
-    if (empty && mine && (isAsNew(current) || isAsEntered(current, saved))) {
-      fresh.add(target);
-      fs.setPermissions(target, whileFilled(saved));
+    boolean mayChmod = admin || current.owner().equals(user.user());
+    // Take over an empty directory only if it has the default permissions, or those that an
+    // interrupted restore leaves. Any others were chosen by a user.
+    if (empty
+        && mayChmod
+        && (hasDefaultPermissions(current) || hasInterimPermissions(current, saved))) {
+      emptyDirectories.add(target);
+      fs.setPermissions(target, interimPermissions(saved));
       return;
     }
     FilePermissions narrowed = current.limitedBy(saved);
@@ -88,7 +96,7 @@ public final class RestoredMetadata implements Metadata {
         !current.owner().equals(saved.owner())
             && !current.owner().equals(user.user())
             && (saved.mode() & READ_AND_TRAVERSE) != READ_AND_TRAVERSE;
-    if ((wider && !mine) || (otherOwner && !(admin && force))) {
+    if ((wider && !mayChmod) || (otherOwner && !(admin && force))) {
       throw new CommandFailure(
           ExitCode.DENIED,
           target
@@ -97,7 +105,7 @@ public final class RestoredMetadata implements Metadata {
               + " does; restore to another path"
               + (admin ? ", or add --force" : ""));
     }
-    if (mine && force) {
+    if (mayChmod && force) {
       int mode = narrowed.mode() | (admin ? 0 : OWNER_ALL);
       fs.setPermissions(target, new FilePermissions(saved.owner(), current.group(), mode));
     } else if (wider) {
@@ -107,24 +115,27 @@ public final class RestoredMetadata implements Metadata {
     }
   }
 
-  private boolean isAsNew(FilePermissions current) {
+  private boolean hasDefaultPermissions(FilePermissions current) {
     return current.mode() == CopiedPermissions.MODE_MASK
         && (current.owner().equals(user.user()) || user.method().equals("none"));
   }
 
   /** Whether an interrupted restore may have left these permissions. */
-  private boolean isAsEntered(FilePermissions current, FilePermissions saved) {
-    return current.equals(whileFilled(saved));
+  private boolean hasInterimPermissions(FilePermissions current, FilePermissions saved) {
+    return current.equals(interimPermissions(saved));
   }
 
-  /** Nobody else may write a directory while it is filled, and the user has to. */
-  private FilePermissions whileFilled(FilePermissions saved) {
+  /**
+   * Returns the permissions of a directory while it is being filled: only its owner may write to
+   * it.
+   */
+  private FilePermissions interimPermissions(FilePermissions saved) {
     return saved.withMode((saved.mode() | OWNER_ALL) & ~WRITE_BY_OTHERS & ~STICKY);
   }
 
   @Override
   public void leaveDirectory(String source, String target) throws OnceFsException {
-    restore(source, target, target, force || fresh.contains(target));
+    restore(source, target, target, force || emptyDirectories.contains(target));
   }
 
   @Override
@@ -180,16 +191,17 @@ public final class RestoredMetadata implements Metadata {
   }
 
   /**
-   * Makes a path like its source, or only compares them.
+   * Restores the metadata of a path from its source, or only compares them if {@code change} is
+   * false.
    *
-   * @param shown the path's final name
+   * @param shown the path's final name, for messages
    */
   private void restore(String source, String path, String shown, boolean change)
       throws OnceFsException {
     FilePermissions saved = fs.permissions(source);
     FilePermissions current = fs.permissions(path);
-    boolean mine = change && (admin || current.owner().equals(user.user()));
-    if (mine && !admin && (current.mode() & OWNER_READ_WRITE) != OWNER_READ_WRITE) {
+    boolean mayChmod = change && (admin || current.owner().equals(user.user()));
+    if (mayChmod && !admin && (current.mode() & OWNER_READ_WRITE) != OWNER_READ_WRITE) {
       fs.chmod(path, current.mode() | OWNER_READ_WRITE);
     }
     List<String> missed = new ArrayList<>();
@@ -211,7 +223,7 @@ public final class RestoredMetadata implements Metadata {
     } catch (PermissionDenied unreadable) {
       missed.add("properties that you may not read");
     } finally {
-      current = mine ? fs.setPermissions(path, saved) : current;
+      current = mayChmod ? fs.setPermissions(path, saved) : current;
     }
     if (!current.owner().equals(saved.owner())) {
       missed.add("owner " + (saved.owner().isEmpty() ? "(none)" : saved.owner()));
@@ -312,8 +324,9 @@ public final class RestoredMetadata implements Metadata {
   }
 
   /**
-   * A user's retention covers only what that user may write. Set by somebody else, it could trim
-   * the files of other users, so it is restored only on a tree that is the first user's alone.
+   * Restores a retention, and returns false if that is unsafe. A user's retention applies only to
+   * files that this user may write. If another user restored it, it could trim other users' files.
+   * So on a directory it is restored only if the whole tree belongs to the user who first set it.
    */
   private boolean setRetention(SavedProperties saved, String source, FileInfo current)
       throws OnceFsException {
@@ -325,23 +338,23 @@ public final class RestoredMetadata implements Metadata {
     if (current.directory()
         && !setter.isEmpty()
         && !setter.equals(user.user())
-        && !(isOnlyOf(setter, source) && entriesAreOnlyOf(setter, current.path()))) {
+        && !(isExclusiveTo(setter, source) && entriesAreExclusiveTo(setter, current.path()))) {
       return false;
     }
     fs.setRetention(current.path(), saved.retention().get());
     return true;
   }
 
-  private boolean isOnlyOf(String owner, String path) throws OnceFsException {
+  private boolean isExclusiveTo(String owner, String path) throws OnceFsException {
     FilePermissions permissions = fs.permissions(path);
     return permissions.owner().equals(owner) && (permissions.mode() & WRITE_BY_OTHERS) == 0;
   }
 
-  private boolean entriesAreOnlyOf(String owner, String directory) throws OnceFsException {
+  private boolean entriesAreExclusiveTo(String owner, String directory) throws OnceFsException {
     for (FileInfo each : fs.list(directory)) {
       String path = each.path();
       if (!(each.directory()
-          ? isOnlyOf(owner, path) && entriesAreOnlyOf(owner, path)
+          ? isExclusiveTo(owner, path) && entriesAreExclusiveTo(owner, path)
           : fs.permissions(path).owner().equals(owner))) {
         return false;
       }

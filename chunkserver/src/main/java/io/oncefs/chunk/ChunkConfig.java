@@ -31,7 +31,7 @@ public record ChunkConfig(
     TlsSettings tls) {
   private static final int HTTP_PORT_ABOVE = 2;
 
-  /** For a chunkserver without TLS. */
+  /** Creates the configuration of a chunkserver without TLS. */
   public ChunkConfig(
       NodeSettings node, String bindHost, Path directory, String storeKind, StoreSettings store) {
     this(node, bindHost, directory, storeKind, store, TlsSettings.PLAINTEXT);

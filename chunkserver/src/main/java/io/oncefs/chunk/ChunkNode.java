@@ -99,8 +99,8 @@ public final class ChunkNode implements ChunkService {
 
   /**
    * @param committers creates the committer of each shard, by index
-   * @param onRejected called at most once, if the masters refuse this server for good: for example,
-   *     it is of another cluster or an outdated copy of a store
+   * @param onRejected called at most once, if the masters permanently refuse this server, for
+   *     example because it belongs to another cluster or is an outdated copy of a store
    */
   public ChunkNode(
       Host host,

@@ -131,7 +131,7 @@ public final class ChunkServer implements AutoCloseable {
   /**
    * Starts a chunkserver on a formatted directory.
    *
-   * @param onRejected called at most once, if the masters refuse this server for good
+   * @param onRejected called at most once, if the masters permanently refuse this server
    * @throws IOException if the store cannot be opened or the port is in use; the message gives the
    *     remedy
    */

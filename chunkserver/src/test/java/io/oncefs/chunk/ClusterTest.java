@@ -264,7 +264,7 @@ class ClusterTest {
         committed,
         ((ChunkReply.CommittedTo) cluster.ask(cluster.primary(), new CommittedLength(tail())))
             .length());
-    // A proven length gives no more bytes than the replica holds.
+    // A read returns no more bytes than the replica holds, even if the proven length is greater.
     assertEquals(committed, read(isolated, 0, committed + 100).bytes().length());
   }
 

@@ -297,7 +297,7 @@ final class FakeMaster implements MasterService {
     private final RegisterServer registration;
     private long lastHeartbeatNanos;
 
-    /** Whether a seal was decided without it, and it has sent no heartbeat since. */
+    /** Whether a seal was decided without this server, and it has sent no heartbeat since. */
     private boolean silent;
 
     Server(RegisterServer registration, long now) {

@@ -210,7 +210,7 @@ class MasterServerTest {
   void aLeaderTransfersLeadershipBeforeShutdown() {
     MasterServer leader = readyLeader();
     long term = leader.log().term();
-    // The leader was just elected, so wait until it has heard from both followers.
+    // The leader was just elected, so wait until both followers have replied to it.
     await()
         .atMost(PATIENCE)
         .until(() -> Integer.valueOf(3).equals(leader.log().votersResponsive()));

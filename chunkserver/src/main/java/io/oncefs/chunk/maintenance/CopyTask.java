@@ -80,7 +80,8 @@ final class CopyTask {
     } else if (local.state() == ReplicaState.COPYING) {
       continueFrom(local.prepared());
     } else if (local.state() == ReplicaState.SEALED && local.prepared().equals(sealedAt)) {
-      // It may have been given up as damaged before the masters were restored from a backup.
+      // Verify the replica, because it may have been dismissed as damaged before the masters were
+      // restored from a backup.
       copier.engine().request(new Verify(chunk, sealedAt), local(this::onVerified));
     } else {
       end(Kind.NOT_COPIED, "this server already has a different replica: " + local);

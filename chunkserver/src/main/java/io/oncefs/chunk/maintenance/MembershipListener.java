@@ -7,7 +7,7 @@ public interface MembershipListener {
   /** The masters have registered this generation. */
   void registered();
 
-  /** The masters refuse this server for good. The message gives the remedy. */
+  /** Called when the masters permanently refuse this server. The message gives the remedy. */
   void rejected(String message);
 
   /**

@@ -146,7 +146,8 @@ public final class Registration {
       accepted = true;
       membership.registered();
     } else if (reply instanceof MasterReply.Failed failed) {
-      // A generation that was accepted before is not the copy; a copy has overtaken it.
+      // If this generation was accepted before, this store is the original and a copy has overtaken
+      // it, so it is not retired.
       if (failed.code() == MasterReply.Failed.Code.STALE_GENERATION && !reregistering) {
         retire(failed.message());
       }

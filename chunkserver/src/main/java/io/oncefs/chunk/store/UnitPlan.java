@@ -134,7 +134,8 @@ public final class UnitPlan {
     try {
       return now(chunk) != null;
     } catch (StoreDamaged unreadable) {
-      // It can be dropped anyway. Bare fences are never dropped, so it had a description.
+      // A damaged replica can still be dropped. Bare fences are never dropped, so this replica had
+      // a description.
       describedBefore.add(chunk);
       return true;
     }

@@ -105,7 +105,7 @@ final class FileCopier {
       security.setMode(path, current.limitedBy(limit).mode());
       return current;
     } catch (PermissionDenied notOwner) {
-      // Its owner has chosen who may use it, and the caller only moves it.
+      // Keep the mode that the file's owner chose, because the caller only moves the file.
       return null;
     }
   }

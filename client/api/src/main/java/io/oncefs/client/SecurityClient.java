@@ -58,7 +58,7 @@ final class SecurityClient {
         try {
           found.put(each.getKey(), ExceptionMapper.await(each.getValue()));
         } catch (NotFound | NotADirectory missing) {
-          // It is left out.
+          // A missing path is omitted from the result.
         }
       }
     }

@@ -34,11 +34,11 @@ public record TransactionInfo(
     PREPARED,
     /** Its bytes are in its files. */
     COMMITTED,
-    /** It was aborted on request. */
+    /** The transaction was aborted on request. */
     ABORTED,
-    /** It was aborted because another transaction took over its name. */
+    /** The transaction was aborted because another one took over its name. */
     FENCED,
-    /** It was aborted at its deadline. */
+    /** The transaction was aborted at its deadline. */
     EXPIRED
   }
 }

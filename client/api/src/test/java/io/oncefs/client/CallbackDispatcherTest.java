@@ -107,7 +107,9 @@ class CallbackDispatcherTest {
     assertEquals(List.of("fault", "1", "2"), observed);
   }
 
-  /** The callback may wait for them, and nothing else in its own queue runs meanwhile. */
+  /**
+   * A callback may wait for its nested futures, and nothing else in its own queue runs meanwhile.
+   */
   @Test
   void nestedFuturesCompleteWhileTheirCallbackRuns() {
     List<String> observed = new ArrayList<>();
@@ -124,7 +126,7 @@ class CallbackDispatcherTest {
     assertEquals(List.of("2", "3", "1 ends after true"), observed);
   }
 
-  /** This is what a callback needs that waits for a composed future. */
+  /** A callback that waits for a composed future depends on this behaviour. */
   @Test
   void doublyNestedFuturesCompleteWhileTheOuterCallbackRuns() {
     CompletableFuture<String> last = new CompletableFuture<>();

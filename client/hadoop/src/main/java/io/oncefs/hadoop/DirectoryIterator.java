@@ -51,7 +51,7 @@ final class DirectoryIterator implements RemoteIterator<OnceFsFileStatus> {
           entries.add(session.status(each.lengthExact() ? each : fs.stat(each.path()), found));
         }
       } catch (NotFound gone) {
-        // It is left out.
+        // An entry that was deleted meanwhile is omitted from the listing.
       }
     }
     fetched.addAll(entries);

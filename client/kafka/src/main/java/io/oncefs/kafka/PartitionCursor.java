@@ -25,11 +25,11 @@ final class PartitionCursor {
 
   /** What is known about the position of the consumer. */
   private enum Phase {
-    /** Nothing. The offset is where the last successful batch ended, or -1. */
+    /** The position is unknown. The offset is where the last successful batch ended, or -1. */
     UNKNOWN,
     /** The worker must seek to the offset before it polls again. */
     SEEKING,
-    /** It continues at the offset. Everything before that is stored or was left out. */
+    /** The consumer continues at the offset. Every earlier record is stored or was skipped. */
     FOLLOWING
   }
 

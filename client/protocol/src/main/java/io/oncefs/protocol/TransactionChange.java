@@ -44,7 +44,7 @@ public sealed interface TransactionChange extends MasterRequest.Change {
   record NewPart(FileId target, long chunkBytes) {}
 
   /**
-   * Seals the staged files, and keeps the transaction until somebody decides it or the new timeout
+   * Seals the staged files, and keeps the transaction until a client decides it or the new timeout
    * ends.
    *
    * @param lengths the length of each part, in the order in which the parts were added

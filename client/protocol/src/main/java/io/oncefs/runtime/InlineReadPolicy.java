@@ -24,7 +24,10 @@ public final class InlineReadPolicy {
   /** When the time that slow reads took will be paid off. */
   private final AtomicLong paidOffNanos;
 
-  /** The number of inline reads in progress. The next field says when the first of them began. */
+  /**
+   * The number of inline reads in progress. {@link #firstStartNanos} says when the first of them
+   * began.
+   */
   private final AtomicInteger running = new AtomicInteger();
 
   private volatile long firstStartNanos;

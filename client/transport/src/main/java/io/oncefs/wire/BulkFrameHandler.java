@@ -66,7 +66,7 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
   private final byte[] head = new byte[HEAD_BYTES];
   private Part part = Part.HELLO;
 
-  /** The buffer for the current part. The next field says how much of it has arrived. */
+  /** The buffer for the current part. {@link #filled} says how much of it has arrived. */
   private byte[] partBuffer = head;
 
   private int filled;

@@ -47,7 +47,7 @@ public final class DeadlineTracker {
   private void tick() {
     long now = clock.nanos();
     for (Watched each : List.copyOf(watched)) {
-      // It is removed first, so that a concurrent call to watch() is not lost.
+      // Remove the entry first, so that a concurrent call to watch() is not lost.
       watched.remove(each);
       if (each.expire(now)) {
         watched.add(each);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileOptionRules {
   private FileOptionRules() {}
 
-  /** Says what is wrong with a complete set of options; null if they are valid. */
+  /** Describes what is wrong with a complete set of options; null if they are valid. */
   public static @Nullable String problemWith(FileOptions options) {
     if (options.replication() < 1 || options.replication() > Limits.REPLICATION_MAX) {
       return "replication must be between 1 and "

@@ -31,7 +31,7 @@ public final class RepairPolicy {
   /** The state of a chunkserver, which decides how its replicas count. */
   public enum ServerState {
     HEALTHY,
-    /** Being emptied. Its replicas can be read, but do not count. */
+    /** The chunkserver is being emptied. Its replicas can be read, but do not count. */
     DECOMMISSIONING,
     /** No heartbeat has arrived, but this node has not listened for a whole lease yet. */
     UNKNOWN,

@@ -37,7 +37,7 @@ public final class RepairSchedule {
   /**
    * Begins the next round if it is due.
    *
-   * @param current the round's inputs; rounds with equal inputs find the same
+   * @param current the round's inputs; rounds with equal inputs have the same result
    */
   public void beginIfDue(long nowNanos, Object current) {
     checkedNanos = nowNanos;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * listed, and into the trash. The file's permissions are checked elsewhere. Thread-safe.
  *
  * <p>A user may name what it has found by its path, what it owns, and what it could find by listing
- * directories from one of those or from the root. Of a deleted file, listings do not count.
+ * directories from one of those or from the root. Listings do not count for a deleted file.
  */
 final class IdAccess {
   private static final int LOOKUPS_MAX = 100_000;
@@ -43,7 +43,7 @@ final class IdAccess {
   /** Clients of version 0.1.0 present no handles, so a master remembers those that it issued. */
   private final Map<Lookup, Boolean> lookups = RecentlyUsed.map(LOOKUPS_MAX);
 
-  /** Says why the user may not name the files of a request; null if it may. */
+  /** Returns the reason why the user may not name the files of a request; null if it may. */
   @Nullable Failed refusal(
       RowSource rows, User user, List<FileHandle> handles, MasterRequest request) {
     // At a lower level, the file may have been opened through a master that issues no handles.

@@ -44,7 +44,7 @@ final class JwtVerifier {
     this.processor = processorFor(settings, keys);
   }
 
-  /** Reads the keys again, and keeps the old ones if that fails. For one thread. */
+  /** Reads the keys again, and keeps the old ones if that fails. Only one thread may call this. */
   void reload() {
     String before = keys;
     try {

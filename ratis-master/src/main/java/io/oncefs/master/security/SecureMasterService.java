@@ -193,7 +193,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
     return grants.attach(caller, request, reply, handle);
   }
 
-  /** Fills in what the sender leaves to the master. */
+  /** Fills in the request fields that the master supplies, such as the secret of a new key. */
   private MasterRequest complete(CallContext caller, MasterRequest request) {
     if (request instanceof RotateKey rotate) {
       ByteBuffer secret = ByteBuffer.allocate(TokenKey.SECRET_BYTES);

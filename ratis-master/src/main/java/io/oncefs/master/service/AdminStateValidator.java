@@ -55,10 +55,11 @@ final class AdminStateValidator {
   }
 
   /**
-   * Says why a chunkserver cannot be forgotten; null if it can. A forgotten one never returns, so
-   * any data that only it holds is lost. The last scan of all chunks counts only while every
-   * chunkserver that it found readable still sends heartbeats, because one that has died since may
-   * have held the other replica. The scan does not cover damage, which is checked separately.
+   * Returns the reason why a chunkserver cannot be forgotten; null if it can. A forgotten one never
+   * returns, so any data that only it holds is lost. The last scan of all chunks counts only while
+   * every chunkserver that it found readable still sends heartbeats, because one that has died
+   * since may have held the other replica. The scan does not cover damage, which is checked
+   * separately.
    */
   private @Nullable Failed refusalToForget(StoreId store) {
     long now = clock.nanos();

@@ -39,7 +39,7 @@ final class DuplicateStoreDetector {
   }
 
   /**
-   * Says why this process cannot register now; null if it can.
+   * Returns the reason why this process cannot register now; null if it can.
    *
    * @param registered the store's current registration
    */

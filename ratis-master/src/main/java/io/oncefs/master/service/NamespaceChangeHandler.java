@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a client's change and proposes it. If the change needs sealed tails or a counted tree,
- * the handler sees to that and proposes it again.
+ * the handler seals or counts them and then proposes the change again.
  */
 final class NamespaceChangeHandler {
   /**

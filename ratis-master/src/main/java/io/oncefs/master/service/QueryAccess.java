@@ -133,7 +133,7 @@ final class QueryAccess {
     return index.of(root).isOwnedBy(check.user()) && index.canReach(check.user(), root);
   }
 
-  /** Says why the user may not open, seal or report a chunk; null if it may. */
+  /** Returns the reason why the user may not open, seal or report a chunk; null if it may. */
   @Nullable Failed refusal(MasterRequest request) {
     if (request instanceof MasterRequest.OpenTail open) {
       check.accessAny(open.file(), Permission.WRITE);

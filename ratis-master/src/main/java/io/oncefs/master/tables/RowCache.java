@@ -72,7 +72,7 @@ final class RowCache {
     try {
       engine.run();
     } catch (RuntimeException | Error failed) {
-      // It is unknown which rows were written.
+      // The set of rows that were written is unknown.
       rows.invalidateAll();
       beginVersion();
       throw failed;

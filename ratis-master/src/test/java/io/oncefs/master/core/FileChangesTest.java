@@ -287,7 +287,7 @@ class FileChangesTest {
   }
 
   @Test
-  void aSnapshotHasTheTreeOfItsBeginningWhateverChangesBetweenItsSteps() {
+  void aSnapshotKeepsTheInitialTreeDespiteChangesBetweenItsSteps() {
     for (int seed = 0; seed < 30; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       String top = "/" + seed;

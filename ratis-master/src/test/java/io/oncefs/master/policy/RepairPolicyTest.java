@@ -97,7 +97,7 @@ class RepairPolicyTest {
   }
 
   @Test
-  void twoReplicasOnOneChunkserverCountAsOneAndTheFullerOfThemGoes() {
+  void twoReplicasOnOneChunkserverCountAsOneAndTheFullerDiskLosesItsReplica() {
     chunkservers.put(store(1), "host");
     chunkservers.put(store(2), "host");
     fullness.put(store(1), 0.5);
@@ -186,7 +186,7 @@ class RepairPolicyTest {
   }
 
   @Test
-  void ofTwoInOneRackTheFullerServerLosesItsReplica() {
+  void removesTheReplicaOnTheFullerOfTwoServersInOneRack() {
     fullness.put(store(2), 0.9);
     assertEquals(new ReplicaNeed.Dismissal(store(2), GOAL), need(chunk(4, 1, 2, 3, 4)));
     racks.put(store(1), "a");

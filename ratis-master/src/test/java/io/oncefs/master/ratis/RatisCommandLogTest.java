@@ -107,7 +107,7 @@ class RatisCommandLogTest {
   }
 
   @Test
-  void afterALinearizeEveryNodeHasWhatWasAcknowledgedBefore() throws Exception {
+  void afterLinearizeEveryNodeHasAllAcknowledgedCommands() throws Exception {
     List<String> acknowledged = agreedCommands();
     for (int i = 0; i < 30; i++) {
       quorum.submit("v" + i);

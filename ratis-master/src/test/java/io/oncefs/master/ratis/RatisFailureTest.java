@@ -268,7 +268,7 @@ class RatisFailureTest {
   }
 
   @Test
-  void metricsAppearAndGoWithTheNode() throws Exception {
+  void metricsAreRegisteredAndRemovedWithTheNode() throws Exception {
     try (TestQuorum quorum = TestQuorum.start(1, directory, UnaryOperator.identity())) {
       quorum.submit("a");
       String node = quorum.leader().member.id().value();

@@ -177,7 +177,7 @@ class SealCoordinatorTest {
   }
 
   @Test
-  void aReplicaBelowWhatAnotherKnowsToBeCommittedLostDataAndIsExcluded() {
+  void excludesAReplicaThatLacksCommittedData() {
     answer(1, 9, 9);
     answer(2, 3, 3);
     assertAlarm("lost data");

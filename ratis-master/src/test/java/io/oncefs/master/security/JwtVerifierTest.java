@@ -125,7 +125,7 @@ class JwtVerifierTest {
   }
 
   @Test
-  void aMutatedJwtIsRefusedOrSaysTheSame() throws Exception {
+  void aMutatedJwtIsRefusedOrGivesTheSameIdentity() throws Exception {
     String token = signed(claims());
     CallContext alice = verifier.verify(token);
 

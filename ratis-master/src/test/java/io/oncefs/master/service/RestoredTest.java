@@ -147,7 +147,10 @@ class RestoredTest {
     assertEquals(List.of(), orders(store(spare)).drops());
   }
 
-  /** The tables show its predecessor as open, so nothing else would stop its writers. */
+  /**
+   * The tables show the planned tail's predecessor as open, so nothing else would stop the tail's
+   * writers.
+   */
   @Test
   void fencesATailThatWasOnlyPlannedInTheBackup() {
     cluster.advance(3_000);

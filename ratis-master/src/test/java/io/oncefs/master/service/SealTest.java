@@ -264,7 +264,7 @@ class SealTest {
   }
 
   @Test
-  void aLeaseThatExpiresSealsWhatIsOpenThere() {
+  void anExpiredLeaseSealsTheServersOpenChunks() {
     ChunkInfo tail = cluster.tailAt("/f", 7);
     cluster.servers.kill(store(2));
     cluster.advance(9_000);

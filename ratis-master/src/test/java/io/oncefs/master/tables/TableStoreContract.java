@@ -97,7 +97,7 @@ public abstract class TableStoreContract {
   }
 
   @Test
-  void anEntryReadsWhatItWroteAndEveryoneReadsItAfterwards() {
+  void anEntrySeesItsOwnWritesAndOthersSeeThemAfterwards() {
     apply(
         () -> {
           files.put(1L, "a");

@@ -3,7 +3,7 @@ package io.oncefs.chunk.core.context;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
 
-/** What the cores of one server know about that server. They read it at each event. */
+/** Provides the server's state to its cores, which read it at each event. */
 public interface ServerContext {
   StoreId store();
 

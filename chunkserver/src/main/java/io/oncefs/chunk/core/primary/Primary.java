@@ -413,7 +413,7 @@ public final class Primary {
     }
   }
 
-  /** The local replica accepts no more prepares, because somebody else is sealing the chunk. */
+  /** The local replica accepts no more prepares, because another server is sealing the chunk. */
   public void onFenced(Effects effects) {
     if (isLeading()) {
       stopSending(Phase.FENCED);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * applied in order. The primary, the replicas and the checkers all compute the same result from the
  * same records.
  *
- * <p>Each row carries its idle time, and the local clock adds to it. Time that nobody measured does
- * not count.
+ * <p>Each row carries its idle time, and the local clock adds to it. Time that no server measured
+ * is not counted.
  *
  * <p>All rows together keep at most {@link Limits#TABLE_RESULTS_MAX} results. Beyond that, the
  * largest rows lose their oldest results, which must then be looked up in the chunks.

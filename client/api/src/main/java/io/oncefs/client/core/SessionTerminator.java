@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a writer session, and tells each unsettled record what is known about it. Each method
+ * Ends a writer session, and reports the known outcome of each unsettled record. Each method
  * returns the reason for the end.
  */
 final class SessionTerminator<T> {

@@ -23,7 +23,7 @@ public final class ByteBudget {
   private final long max;
   private final @Nullable ByteBudget parent;
 
-  /** Taken only to wait, and to wake waiters. */
+  /** This lock is taken only to wait and to wake waiters. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Queue<Thread> waiters = new ArrayDeque<>();

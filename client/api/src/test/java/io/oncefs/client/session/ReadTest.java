@@ -406,7 +406,7 @@ class ReadTest {
 
   /** Their replicas remain, and still answer. */
   @Test
-  void chunksThatMastersForgotInARestoreAreNotReadAnyMore() {
+  void doesNotReadChunksLostInAMetadataRestore() {
     assertArrayEquals(world.cluster.content(), readAll());
     world.cluster.restore(1);
     appendTwoChunksElsewhere();

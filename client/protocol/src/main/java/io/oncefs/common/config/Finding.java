@@ -10,12 +10,12 @@ import com.typesafe.config.ConfigValue;
  */
 public record Finding(String key, String message, boolean error) {
 
-  /** For a value that cannot be used. */
+  /** Creates a finding for a value that cannot be used. */
   public static Finding error(String key, ConfigValue value, String problem) {
     return new Finding(key, describe(key, value) + ": " + problem, true);
   }
 
-  /** For a value that is usable but probably not intended. */
+  /** Creates a finding for a value that is usable but probably not intended. */
   public static Finding warning(String key, ConfigValue value, String problem) {
     return new Finding(key, describe(key, value) + ": " + problem, false);
   }

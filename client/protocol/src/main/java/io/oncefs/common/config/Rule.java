@@ -20,7 +20,7 @@ public interface Rule {
    * Checks a value.
    *
    * @param standard the default value of the setting
-   * @param warn is told if the value is usable but probably not intended
+   * @param warn is called if the value is usable but probably not intended
    * @return the value in a spelling that the getters of {@link Config} accept
    * @throws IllegalArgumentException if the value cannot be used; the message says what is expected
    */

@@ -16,7 +16,7 @@ final class Units {
       return text.strip();
     }
     if (parts.group(2).equals("M")) {
-      // It could mean months, so it stays as it is and HOCON refuses it.
+      // "M" could mean months, so the text is left unchanged and HOCON refuses it.
       return text.strip();
     }
     String unit = parts.group(2).toLowerCase(Locale.ROOT);

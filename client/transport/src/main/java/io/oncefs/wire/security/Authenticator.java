@@ -16,7 +16,7 @@ public final class Authenticator {
   /** How often the identity of an open connection is verified again. */
   public static final long RECHECK_SECONDS = 2;
 
-  /** For a server without TLS, which trusts everybody. */
+  /** The authenticator of a server without TLS, which trusts every caller. */
   public static final Authenticator NONE = new Authenticator(Credentials.PLAINTEXT);
 
   /** Verifies bearer tokens. It is called on network threads. */

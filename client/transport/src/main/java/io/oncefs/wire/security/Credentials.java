@@ -104,7 +104,7 @@ public final class Credentials {
     processDefault = credentials;
   }
 
-  /** Says why credentials could not be loaded. */
+  /** Returns the reason why credentials could not be loaded. */
   public static String explain(IOException unusable) {
     return unusable instanceof FileSystemException file
         ? "cannot read " + file.getFile() + ": it is missing or not readable by this user"

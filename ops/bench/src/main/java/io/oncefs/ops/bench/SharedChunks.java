@@ -54,8 +54,8 @@ public final class SharedChunks {
   }
 
   /**
-   * Clones, concatenates and truncates a file of about this many chunks. Beyond 640, it has the
-   * same ones repeatedly.
+   * Clones, concatenates and truncates a file of about this many chunks. Beyond 640 chunks, the
+   * file refers to the same chunks repeatedly.
    */
   public List<Figures> manyChunks(int chunks) throws IOException, InterruptedException {
     String path = newPath();

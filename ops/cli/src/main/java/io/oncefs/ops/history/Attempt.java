@@ -17,11 +17,11 @@ public record Attempt(
 
   /** The outcome that the caller received. */
   public enum Outcome {
-    /** It is in the file at {@code offset}. */
+    /** The record is in the file at {@code offset}. */
     ACKNOWLEDGED,
-    /** It is not in the file and never will be. */
+    /** The record is not in the file and never will be. */
     REFUSED,
-    /** It may be in the file once, or not at all. */
+    /** The record may be in the file once, or not at all. */
     UNKNOWN
   }
 }

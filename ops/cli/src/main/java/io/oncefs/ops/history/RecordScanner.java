@@ -64,7 +64,7 @@ public final class RecordScanner {
   /** A record and its offset. */
   public record Found(NumberedRecord record, long offset) {}
 
-  /** The bytes are not what was appended. */
+  /** Thrown when the bytes that were read differ from those that were appended. */
   public static final class WrongBytes extends IOException {
     private static final long serialVersionUID = 1L;
 

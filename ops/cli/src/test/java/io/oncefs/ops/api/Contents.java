@@ -61,7 +61,10 @@ final class Contents {
     fs.truncate(path, fs.length(path));
   }
 
-  /** A chunk gets fewer replicas while the master has not heard from all chunkservers. */
+  /**
+   * Waits until new chunks get three replicas. They get fewer until every chunkserver has contacted
+   * the master.
+   */
   static void awaitThreeReplicas(OnceFs fs) {
     eventually(
         () -> {

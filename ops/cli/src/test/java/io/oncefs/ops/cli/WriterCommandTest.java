@@ -68,7 +68,7 @@ class WriterCommandTest {
   }
 
   @Test
-  void aFileNobodyAppendedToHasNoWriters() throws Exception {
+  void aFileWithoutAppendsHasNoWriters() throws Exception {
     fs.create("/empty");
     assertEquals(0, json(writer("ls", "/empty")).size());
   }

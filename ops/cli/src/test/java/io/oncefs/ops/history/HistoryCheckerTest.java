@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** A checker that cannot fail is a defect: each test feeds it one broken history. */
+/** Tests that the checker detects anomalies, by giving it one broken history for each kind. */
 class HistoryCheckerTest {
   private final NumberedRecord first = new NumberedRecord(1, 1, 40);
   private final NumberedRecord second = new NumberedRecord(1, 2, 24);
@@ -34,19 +34,19 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void findsAnAcknowledgedRecordThatIsNotThere() {
+  void findsAMissingAcknowledgedRecord() {
     acknowledged(first, 0, 10, 0);
     assertFinds(Kind.LOST, content());
   }
 
   @Test
-  void findsARecordThatIsThereTwice() {
+  void findsADuplicatedRecord() {
     acknowledged(first, 0, 10, 0);
     assertFinds(Kind.DUPLICATED, content(first, first));
   }
 
   @Test
-  void findsAnUnknownRecordThatIsThereTwice() {
+  void findsADuplicatedRecordWithAnUnknownOutcome() {
     attempts.add(new Attempt("f", first, 0, Long.MAX_VALUE, Outcome.UNKNOWN, -1));
     assertFinds(Kind.DUPLICATED, content(first, first));
   }
@@ -59,13 +59,13 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void findsARefusedRecordThatIsThere() {
+  void findsARefusedRecordInTheFile() {
     attempts.add(new Attempt("f", first, 0, 10, Outcome.REFUSED, -1));
     assertFinds(Kind.RESURRECTED, content(first));
   }
 
   @Test
-  void findsARecordThatNobodyAppended() {
+  void findsARecordThatWasNeverAppended() {
     assertFinds(Kind.PHANTOM, content(first));
   }
 
@@ -99,7 +99,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void findsAReadOfBytesThatWentAway() {
+  void findsAReadOfBytesThatLaterDisappeared() {
     attempts.add(new Attempt("f", first, 0, Long.MAX_VALUE, Outcome.UNKNOWN, -1));
     read(0, 10, content(first));
     assertFinds(Kind.LOST, content());

@@ -60,7 +60,7 @@ class AccessMatrixTest {
 
   private static final String FILE = "/private/f";
 
-  /** What every user may ask. The listings show only the user's own entries. */
+  /** The requests that every user may send. The listings show only the user's own entries. */
   private static final Set<String> FOR_EVERY_USER =
       Set.of("Identify", "WhoAmI", "ListTrash", "ListSnapshots", "ListTokens", "ListTransactions");
 

@@ -52,7 +52,8 @@ public final class ClientDriver implements Driver.Administrator {
     } catch (PermissionDenied denied) {
       return false;
     } catch (OutcomeUnknown failed) {
-      // A writer that has lost its permission cannot ask what became of its record. The comparison
+      // A writer that has lost its permission cannot query the outcome of its append. The
+      // comparison
       // of the trees shows that it was not appended.
       if (!failed.getMessage().contains("permission denied")) {
         throw failed;

@@ -18,7 +18,7 @@ class ClientsWithoutHandlesTest {
   @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(3, 2, Map.of());
 
   @Test
-  void whatWasLookedUpAtOneMasterCanBeUsedAtEveryMaster() throws Exception {
+  void aFileLookedUpAtOneMasterIsUsableAtEveryMaster() throws Exception {
     CLUSTER.give("/hidden", "alice", mode("711"));
     try (GrpcMasterCalls bob =
         new GrpcMasterCalls(

@@ -140,7 +140,7 @@ class CopyModelTest {
   }
 
   @Test
-  void aUserIsToldWhatIsNotRestoredAndOpensNothing() throws IOException {
+  void aUsersRestoreReportsSkippedPropertiesAndWidensNoAccess() throws IOException {
     int exact = 0;
     int reported = 0;
     for (int seed = 0; seed < 2 * SEEDS; seed++) {
@@ -224,7 +224,7 @@ class CopyModelTest {
   }
 
   @Test
-  void aCopyOfATreeGivesNobodyMoreThanItsSource() throws IOException {
+  void aCopyOfATreeGrantsNoMoreAccessThanItsSource() throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
       random = new Random(seed);
       Account user = pick(USERS);
@@ -266,7 +266,7 @@ class CopyModelTest {
   }
 
   @Test
-  void aCopyOrOverwriteOfAFileGivesNobodyMoreThanItsSourceOrTheReplacedFile() throws IOException {
+  void aCopyOrOverwriteGrantsNoMoreAccessThanTheSourceOrReplacedFile() throws IOException {
     Path upload = Files.writeString(local.resolve("target"), "new");
     List<String> ways =
         List.of(

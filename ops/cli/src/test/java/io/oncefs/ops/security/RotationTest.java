@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 
-/** Replaces the certificates, the CA and the token key while appends go on. */
+/** Replaces the certificates, the CA and the token key while appends continue. */
 @Tag("long")
 class RotationTest {
   @RegisterExtension

@@ -108,7 +108,7 @@ class GatewayPermissionsTest {
       int part = random.nextInt(3);
       int length = 1 + random.nextInt(40);
       int pending = IntStream.of(stored[0]).sum() + IntStream.of(stored[1]).sum();
-      // The first upload replaces the object that is there.
+      // The first upload replaces the existing object.
       int free = upload == 0 ? 100 : 70;
       boolean fits = upload == 2 || pending - stored[upload][part] + length <= free;
       Executable put =
@@ -134,7 +134,7 @@ class GatewayPermissionsTest {
   }
 
   @Test
-  void aCopyOrOverwriteGivesNobodyMoreThanItsSourceOrTheReplacedObject() throws IOException {
+  void aCopyOrOverwriteGrantsNoMoreAccessThanTheSourceOrReplacedObject() throws IOException {
     Account user = Account.USERS.get(0);
     S3Client s3 = CLIENTS.get(user);
     CLUSTER.give("/copies", user.name(), SecureCluster.mode("755"));

@@ -457,7 +457,7 @@ class GatewayTest {
   }
 
   @Test
-  void directoriesGoWithTheirLastKeyUnlessTheyHaveSettings() throws Exception {
+  void directoriesAreRemovedWithTheirLastKeyUnlessTheyHaveSettings() throws Exception {
     List<String> files = List.of("d/marked/a", "d/plain/deep/a", "d/private/a", "d/quota/a");
     put("d/marked/", "");
     files.forEach(each -> put(each, "x"));

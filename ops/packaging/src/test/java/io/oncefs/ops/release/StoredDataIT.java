@@ -51,8 +51,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Data that earlier releases wrote opens whole. {@code ops/compat/write-fixture} wrote each
- * fixture, and says what it contains.
+ * Tests that all data written by earlier releases can be opened. {@code ops/compat/write-fixture}
+ * wrote each fixture, and describes its contents.
  */
 @Tag("long")
 class StoredDataIT {
@@ -402,7 +402,7 @@ class StoredDataIT {
     assertEquals(lines(1, 20_000), installed.shell("oncefs cat /data/large").ok());
     assertEquals(lines(1, EVENTS), installed.shell("oncefs cat /logs/events").ok());
 
-    // One from the first chunk, which is sealed, and one that only the journals held.
+    // Repeat one append from the first chunk, which is sealed, and one that only the journals held.
     for (int event : List.of(7, EVENTS)) {
       JsonNode again = append(event);
       assertTrue(again.get("duplicate").asBoolean(), again.toString());

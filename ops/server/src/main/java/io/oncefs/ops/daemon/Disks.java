@@ -35,8 +35,8 @@ final class Disks {
   /**
    * Starts every disk whose store opens.
    *
-   * @param faults hears of broken invariants, and of the failure of the last disk
-   * @param onRejected hears why the masters refuse the last disk
+   * @param faults is notified of broken invariants, and of the failure of the last disk
+   * @param onRejected receives the reason why the masters refuse the last disk
    * @throws IOException if no store opens, or if a port is in use
    */
   static Disks start(List<ChunkConfig> configs, FaultHandler faults, Consumer<String> onRejected)

@@ -45,12 +45,12 @@ public record Hints(String launcher, String config, String masters) {
 
   private static final Pattern COMPLETE = Pattern.compile(" (--help|--config|--masters|-m)( |$)");
 
-  /** For this process, whose launcher has set {@code ONCEFS_BIN}. */
+  /** Returns the hints for this process, whose launcher has set {@code ONCEFS_BIN}. */
   public static Hints here() {
     return of(System.getenv());
   }
 
-  /** For a process with this environment. */
+  /** Returns the hints for a process with this environment. */
   public static Hints of(Map<String, String> environment) {
     String bin = environment.getOrDefault("ONCEFS_BIN", "");
     String launcher = bin + File.separator + NAME;

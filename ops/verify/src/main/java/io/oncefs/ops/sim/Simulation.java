@@ -37,7 +37,8 @@ public final class Simulation implements ActorWorkload.Run {
   private static final long WRITER_EXPIRY_NANOS = 95 * SECOND;
 
   /**
-   * Long enough for every retention of the edit workload to drop what it will, on a slow clock too.
+   * This is long enough for every retention of the edit workload to expire its data, even on a slow
+   * clock.
    */
   private static final long EXPIRY_NANOS = 12 * SECOND;
 

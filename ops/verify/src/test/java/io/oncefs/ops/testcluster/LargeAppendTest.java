@@ -42,7 +42,7 @@ class LargeAppendTest {
   private OnceFs fs;
 
   @Test
-  void isAllThereOrNotThereAndARetryAddsNothing() throws Exception {
+  void isAtomicAndARetryAddsNothing() throws Exception {
     try (ProcessCluster started = ProcessCluster.start(directory.resolve("cluster"), 3, 3);
         OnceFs client = OnceFs.connect(started.masters())) {
       cluster = started;

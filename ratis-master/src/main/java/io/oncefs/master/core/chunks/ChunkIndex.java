@@ -348,7 +348,8 @@ public final class ChunkIndex {
     }
     ChunkRow row = row(chunk);
     if (row == null) {
-      // It was trimmed or cut off. Only a sealed chunk can have such a predecessor.
+      // The predecessor was trimmed or truncated away. Only a sealed chunk can have such a
+      // predecessor.
       return new Predecessor(chunk, Position.ZERO, List.of());
     }
     Decision decision = decision(row);

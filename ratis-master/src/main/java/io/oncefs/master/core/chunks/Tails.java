@@ -97,7 +97,7 @@ public final class Tails {
     return open(file, new ChunkId(counters.getAndIncrement(Counter.NEXT_CHUNK)), replicas);
   }
 
-  /** Says why the file may not grow by another chunk; null if it may. */
+  /** Returns the reason why the file may not grow by another chunk; null if it may. */
   private @Nullable Refused refusal(FileRow file) {
     if (file.parent() == null) {
       return stagingRefusal(file);

@@ -55,7 +55,7 @@ public final class PathLimits {
     }
   }
 
-  /** Says why {@code from} cannot be moved to {@code to}; null if it can. */
+  /** Returns the reason why {@code from} cannot be moved to {@code to}; null if it can. */
   public @Nullable Refused refusal(FileRow moving, FilePath from, FilePath to) {
     if (moving.below().fitsBelow(to)) {
       return null;

@@ -105,7 +105,7 @@ final class ChangeAccess {
     return RULES.keySet();
   }
 
-  /** Says why the user may not make a valid change; null if it may. */
+  /** Returns the reason why the user may not make a valid change; null if it may. */
   static @Nullable Refused refusal(Change change, User user, Namespace namespace) {
     AccessCheck check = new AccessCheck(namespace.tables()::table, user);
     // This applies to administrators too, because a leaked token must end with its expiry or

@@ -25,7 +25,9 @@ final class DeleteIfOperation implements PathOperation<DeleteIf> {
                 now);
   }
 
-  /** Says why a condition does not hold, or cannot be checked yet; null if it holds. */
+  /**
+   * Returns the reason why a condition does not hold, or cannot be checked yet; null if it holds.
+   */
   static @Nullable Result unless(Condition condition, @Nullable FileRow found, String path) {
     if (found == null || !found.id().equals(condition.file())) {
       return new Refused(

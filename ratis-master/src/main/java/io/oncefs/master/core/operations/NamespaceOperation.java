@@ -27,7 +27,10 @@ interface NamespaceOperation<C extends Change> {
     return change;
   }
 
-  /** Says what else makes the change invalid in any state; null if nothing does. */
+  /**
+   * Returns any other problem that makes the change invalid in every state, or null if there is
+   * none.
+   */
   default @Nullable String problemWith(C change) {
     return null;
   }

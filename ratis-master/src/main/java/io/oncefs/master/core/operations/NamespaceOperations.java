@@ -87,7 +87,7 @@ public final class NamespaceOperations {
     return of(change).withDefaults(change, defaults);
   }
 
-  /** Says why a change with its defaults must not be logged; null if it may be. */
+  /** Returns the reason why a change with its defaults must not be logged; null if it may be. */
   public static @Nullable String problemWith(Change change) {
     NamespaceOperation<Change> operation = of(change);
     for (String path : operation.paths(change)) {

@@ -63,14 +63,17 @@ public record OperationContext(
     return namespace.tree().walk(new FilePath(path));
   }
 
-  /** Asks for the open tails of these files to be sealed; null if they have none. */
+  /**
+   * Returns a result that requests seals of the open tails of these files, or null if they have
+   * none.
+   */
   static @Nullable Result sealFirst(List<FileRow> files) {
     List<ChunkId> open =
         files.stream().map(FileRow::tail).filter(Objects::nonNull).limit(SEALS_MAX).toList();
     return open.isEmpty() ? null : new Result.Blocked(open);
   }
 
-  /** Says why a walk does not lead to a file; null if it does. */
+  /** Returns the refusal if the walk does not lead to a file, or null if it does. */
   static @Nullable Refused unlessFile(PathWalk walk) {
     FileRow found = walk.found();
     if (found == null) {
@@ -81,7 +84,7 @@ public record OperationContext(
         : null;
   }
 
-  /** Says why nothing can be created where a walk leads; null if something can. */
+  /** Returns the refusal if no entry can be created at the walk's path, or null if one can. */
   static @Nullable Refused unlessFree(PathWalk walk) {
     if (walk.found() != null) {
       return new Refused(Code.ALREADY_EXISTS, walk.path() + " already exists");

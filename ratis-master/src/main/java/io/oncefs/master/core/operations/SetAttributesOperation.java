@@ -42,7 +42,7 @@ final class SetAttributesOperation implements PathOperation<SetAttributes> {
     return OperationContext.status(change.path(), found);
   }
 
-  /** Says what is wrong with the names of new attributes; null if nothing is. */
+  /** Describes what is wrong with the names of new attributes; null if nothing is. */
   static @Nullable String problemWithNames(List<Attribute> attributes) {
     Set<String> seen = new HashSet<>();
     for (Attribute each : attributes) {

@@ -143,7 +143,7 @@ public final class TransactionIndex {
         "no such transaction: " + id + "; it never existed, or its decision is no longer kept");
   }
 
-  /** Says what is wrong between the tables of transactions, one line each. It reads all rows. */
+  /** Returns one line for each inconsistency between the transaction tables. It reads all rows. */
   public List<String> broken() {
     List<String> broken = new ArrayList<>();
     Map<FileId, Long> staged = new HashMap<>();

@@ -40,7 +40,7 @@ public final class TransactionOwners {
     this.rows = rows;
   }
 
-  /** Whether the name is the user's, or nobody's yet. */
+  /** Whether the name belongs to the user, or has no owner yet. */
   public boolean mayUse(User user, String name) {
     String owner = ownerOf(name);
     return user.superuser() || owner == null || owner.equals(user.name());
@@ -61,7 +61,7 @@ public final class TransactionOwners {
     return claim == null ? null : claim.owner();
   }
 
-  /** Says why the user may not take a step; null if it may. */
+  /** Returns the reason why the user may not take a step; null if it may. */
   @Nullable Refused refusal(TransactionChange step, User user) {
     AccessCheck check = new AccessCheck(rows, user);
     if (step instanceof BeginTransaction begin) {
@@ -80,7 +80,7 @@ public final class TransactionOwners {
     return check.refusal();
   }
 
-  /** Continues a sentence about a user who may not use a name. */
+  /** Returns the part of the refusal message that follows the user's name. */
   public static String notOwnName(User user) {
     return "does not own this transaction name; choose one that starts with @" + user.name() + "/";
   }

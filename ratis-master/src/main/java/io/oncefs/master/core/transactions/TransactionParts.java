@@ -40,7 +40,7 @@ final class TransactionParts {
     this.snapshots = snapshots;
   }
 
-  /** Says why these parts cannot be added to the existing ones; null if they can. */
+  /** Returns the reason why these parts cannot be added to the existing ones; null if they can. */
   @Nullable Refused refusalToAdd(List<Part> existing, List<NewPart> added) {
     if (existing.size() + added.size() > Limits.TRANSACTION_PARTS_MAX) {
       return new Refused(

@@ -30,7 +30,7 @@ final class TransactionTables {
   static final TableSpec<Long, TransactionRow> BY_ID =
       new TableSpec<>("transactions", KeyCodecs.unsignedLong(), FileRowCodecs.TRANSACTION);
 
-  /** All of them, by when they expire or are forgotten. */
+  /** Indexes all transactions by the time at which they expire or are forgotten. */
   static final TableSpec<Timed, Present> DUE =
       new TableSpec<>("transactions-due", TIMED, Keys.PRESENT);
 

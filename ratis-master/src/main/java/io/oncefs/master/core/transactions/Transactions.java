@@ -70,7 +70,7 @@ public final class Transactions {
   private final Consumer<LoggedDecision> onDecision;
 
   /**
-   * @param onDecision hears of each decision while it is applied
+   * @param onDecision is called with each decision while it is applied
    */
   public Transactions(
       TableSource tables, OperationContext context, Consumer<LoggedDecision> onDecision) {
@@ -82,7 +82,7 @@ public final class Transactions {
     this.onDecision = onDecision;
   }
 
-  /** Says why a step must not be logged; null if it may be. */
+  /** Returns the reason why a step must not be logged; null if it may be. */
   public static @Nullable String problemWith(TransactionChange change) {
     if (change instanceof BeginTransaction begin) {
       String problem = problemWithTimeout(begin.timeoutMillis());
@@ -107,7 +107,7 @@ public final class Transactions {
         : null;
   }
 
-  /** Says why a text cannot name a transaction; null if it can. */
+  /** Returns the reason why a text cannot name a transaction; null if it can. */
   public static @Nullable String problemWithName(String name) {
     return name.isEmpty() || name.codePoints().anyMatch(Character::isISOControl)
         ? "a transaction name must not be empty or have control characters"
@@ -154,7 +154,10 @@ public final class Transactions {
         row -> answer(abort(row, State.ABORTED, now), true));
   }
 
-  /** The first decision stands. Every later step only hears it. */
+  /**
+   * Runs the step only if the transaction is undecided. The first decision is final, and later
+   * steps only return it.
+   */
   private Result ifUndecided(long id, Stamp now, Function<TransactionRow, Result> step) {
     TransactionRow stored = index.row(id);
     if (stored == null) {

@@ -143,7 +143,9 @@ public final class ChunkAllocator {
     return chunk.replicas().stream().map(Replica::store).toList();
   }
 
-  /** Says why no tail should be proposed now; null if one can be. A retry may succeed. */
+  /**
+   * Returns the reason why no tail should be proposed now; null if one can be. A retry may succeed.
+   */
   private Result.@Nullable Refused refusal(FileRow file, int candidates) {
     if (held.containsKey(file.id())) {
       return new Result.Refused(Code.UNAVAILABLE, "another operation is changing " + file.id());

@@ -147,8 +147,8 @@ public final class ReplicationMonitor {
   }
 
   /**
-   * Holds the inputs of a round. While they are equal, a round finds the same, except for what
-   * changes with time.
+   * Holds the inputs of a round. While they are equal, rounds have the same result, apart from
+   * conditions that depend on time.
    */
   private record RoundInputs(
       long serverChanges,

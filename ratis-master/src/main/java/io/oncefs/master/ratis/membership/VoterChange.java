@@ -63,7 +63,7 @@ public record VoterChange(List<RaftPeer> before, List<RaftPeer> after) {
         .toList();
   }
 
-  /** Says why the change is not allowed; null if it is. */
+  /** Returns the reason why the change is not allowed; null if it is. */
   public @Nullable VotersRefused refusal() {
     if (after.isEmpty()) {
       return new VotersRefused("the change would leave no voters");

@@ -24,11 +24,11 @@ public record MasterIdentity(
 
   /** The way in which a master becomes a voter. */
   public enum Origin {
-    /** It is one of the cluster's initial masters. */
+    /** The master is one of the cluster's initial masters. */
     FOUNDER,
-    /** It has no vote until the current voters admit it. */
+    /** The master has no vote until the current voters admit it. */
     JOINER,
-    /** It was restored after the loss of a majority, and is the only voter at first. */
+    /** The master was restored after the loss of a majority, and is the only voter at first. */
     SURVIVOR
   }
 }

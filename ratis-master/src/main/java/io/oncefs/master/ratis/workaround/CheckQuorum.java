@@ -9,7 +9,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Checks whether a leader still hears from a majority.
+ * Checks whether a leader is still in contact with a majority.
  *
  * <p>Ratis 3.3.0 makes this check only when the leader has no other event to process. A partitioned
  * leader therefore stays leader, and keeps its callers waiting, for as long as commands keep

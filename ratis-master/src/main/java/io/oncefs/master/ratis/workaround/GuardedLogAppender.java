@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  *       the cost of one election, and {@code replace-master} asks the next leader.
  *   <li>Ratis starts a snapshot transfer even to a follower that is down, and does not notice that
  *       the call has failed. It waits eight request timeouts to send more, and a master that
- *       returns meanwhile hears nothing. So a silent follower gets only heartbeats until it answers
- *       one. A master that restarts during a transfer can still wait 24 to 48 s.
+ *       returns meanwhile receives nothing. So a silent follower gets only heartbeats until it
+ *       answers one. A master that restarts during a transfer can still wait 24 to 48 s.
  * </ul>
  *
  * <p>Pinned by {@code RatisBytecodeTest}. {@code LeadingTest} and {@code ReplacementTest} test the

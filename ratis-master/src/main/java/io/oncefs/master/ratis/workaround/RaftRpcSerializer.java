@@ -35,7 +35,7 @@ import org.apache.ratis.server.RaftServer;
  *
  * <p>Requests that store nothing do not wait: pre-votes, and heartbeats without a later term. A
  * request that has waited for a request timeout is refused, and its sender retries. A vote waits
- * for the sync in progress. A candidate that hears of a later term holds up other requests until
+ * for the sync in progress. A candidate that learns of a later term holds up other requests until
  * its own election ends.
  *
  * <p>Pinned by {@code UnguardedRatisTest} (an entry that is sent again) and {@code

@@ -80,7 +80,7 @@ final class MemoryStore implements ByteStore {
 
   @Override
   public void verify() {
-    // It has no files.
+    // This store has no files to verify.
   }
 
   @Override

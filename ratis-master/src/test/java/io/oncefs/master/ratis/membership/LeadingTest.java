@@ -150,7 +150,7 @@ class LeadingTest {
               .changeVoters(
                   Set.of(), List.of(new Voter(second.member.id(), second.member.address())));
       until(() -> !second.isRunning());
-      // It elects itself once more, and logs the configuration with two voters.
+      // The first master elects itself once more, and logs the configuration with two voters.
       until(
           () ->
               first.status().term() > term

@@ -155,7 +155,7 @@ class ReadIndexCheckTest {
   }
 
   @Test
-  void ofFourOthersTwoAreAskedAndBothHaveToAgree() {
+  void asksTwoOfFourOtherVotersAndNeedsBoth() {
     CompletableFuture<Void> read = begin(4);
     assertEquals(List.of("m1", "m2"), voters.names());
     voters.lastRequest("m2").term.accept(TERM);

@@ -89,7 +89,7 @@ public record DatabaseOptions(long memoryBytes) {
         .setMaxOpenFiles(DescriptorBudget.ofProcess().tableFiles())
         .setMaxBackgroundJobs(Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())))
         .setBytesPerSync(MIB)
-        // Both stay small, and RocksDB would preallocate 22 MiB for them.
+        // The WAL and the manifest stay small, and RocksDB would preallocate 22 MiB for them.
         .setMaxTotalWalSize(MIB)
         .setManifestPreallocationSize(MIB)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

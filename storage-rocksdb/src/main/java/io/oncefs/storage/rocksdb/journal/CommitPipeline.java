@@ -23,7 +23,7 @@ import org.rocksdb.WriteOptions;
  * all of it when the flush began.
  *
  * <p>After a failure it commits nothing more, because the disk's state is unknown and later records
- * could not be told from damage.
+ * could not be distinguished from damage.
  */
 public final class CommitPipeline implements AutoCloseable {
   /** A flush starts when this many segments are full. The write buffer has memory for one more. */

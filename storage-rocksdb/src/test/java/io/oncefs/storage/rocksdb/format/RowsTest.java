@@ -33,7 +33,7 @@ class RowsTest {
   }
 
   @Test
-  void theDocumentedExamplesAreWhatIsWritten() throws Exception {
+  void encodingsMatchTheDocumentedExamples() throws Exception {
     HexFormat hex = HexFormat.of();
     assertEquals("000000000000010200000002", hex.formatHex(KEY));
     assertEquals("000000000000010200000005", hex.formatHex(Keys.place(CHUNK, 5)));

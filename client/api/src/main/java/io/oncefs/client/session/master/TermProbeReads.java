@@ -96,8 +96,8 @@ final class TermProbeReads implements MasterCalls {
   private record ClaimedLeader(String address, Identity identity) {}
 
   /**
-   * One read. It listens for the reply of the master that reads, and the last reply of all
-   * concludes it.
+   * Tracks one read. It receives the reply of the master that serves the read, and completes when
+   * the last of all replies arrives.
    */
   private final class PendingRead implements CallListener<MasterReply> {
     private final String address;

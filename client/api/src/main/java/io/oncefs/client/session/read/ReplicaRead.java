@@ -70,8 +70,8 @@ final class ReplicaRead {
   private int unanswered;
 
   /**
-   * Whether a replica of this round has bad bytes. The next field says whether another may have
-   * good ones.
+   * Whether a replica of this round has bad bytes. {@link #mayRecover} says whether another may
+   * have good ones.
    */
   private boolean corrupt;
 

@@ -278,8 +278,8 @@ public final class AppendSession {
   }
 
   /**
-   * Returns the failure for a repeat that is not found. What a stopped session sent may still
-   * arrive, unless it was fenced or a later sequence is recorded.
+   * Returns the failure for a repeat that is not found. A record that a stopped session sent may
+   * still arrive, unless the session was fenced or a later sequence is recorded.
    */
   private Failure ifAbsent(long sequence) {
     Failure stopped = session.stopped();

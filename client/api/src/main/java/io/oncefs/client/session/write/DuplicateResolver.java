@@ -116,8 +116,8 @@ final class DuplicateResolver {
   }
 
   /**
-   * A record whose chunk was freed can only be told from one that never arrived if the writer is
-   * past it, or if a later incarnation of the writer rules it out.
+   * A record whose chunk was freed can only be distinguished from one that never arrived if the
+   * writer is past it, or if a later incarnation of the writer rules it out.
    */
   private void searchFailed(
       AppendTicket ticket, long sequence, long firstChunk, Failure failure, Failure ifAbsent) {

@@ -9,7 +9,7 @@ class AppendSizeEstimatorTest {
   private final AppendSizeEstimator size = new AppendSizeEstimator();
 
   @Test
-  void theFirstAppendDecidesAndALargeOneAmongSmallOnesDoesNot() {
+  void theFirstAppendSetsTheEstimateAndOneLargeAppendDoesNotChangeIt() {
     assertTrue(size.isSmall());
     size.add(1 << 20);
     assertFalse(size.isSmall());

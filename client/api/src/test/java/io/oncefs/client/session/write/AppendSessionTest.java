@@ -241,7 +241,9 @@ class AppendSessionTest {
     world.await(inFlight);
   }
 
-  /** It would be sent under the new epoch, after it was resolved as never written. */
+  /**
+   * Otherwise the record would be sent under the new epoch after it was resolved as never written.
+   */
   @Test
   void aQueuedSequenceCannotBeResolved() {
     AppendSession appender = world.named("w");
@@ -356,7 +358,10 @@ class AppendSessionTest {
     assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(reopened)));
   }
 
-  /** Their chunks may be unreachable for long, and a flush waits for all of them. */
+  /**
+   * The chunks of repeated appends may be unreachable for a long time, and a flush waits for all of
+   * those appends.
+   */
   @Test
   void manyRepeatsThatCannotBeLookedUpFailTogether() {
     AppendSession reopened = withFirstRecordFarBack(3);

@@ -40,7 +40,10 @@ final class LocalMasters {
     STOPPED("started"),
     /** Its directory is empty or absent. */
     EMPTY("formatted and started"),
-    /** It was formatted before, but its directory is now empty or belongs to another cluster. */
+    /**
+     * The master was formatted before, but its directory is now empty or belongs to another
+     * cluster.
+     */
     LOST("nothing, its directory is lost"),
     /** A restore has replaced its quorum. */
     SUPERSEDED("nothing, it is of another quorum"),

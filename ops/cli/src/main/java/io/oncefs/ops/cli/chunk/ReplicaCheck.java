@@ -13,12 +13,12 @@ record ReplicaCheck(ReplicaLocation replica, Finding finding, String detail) {
   /** The state of a replica. These names are printed. */
   enum Finding {
     WHOLE,
-    /** It cannot be read, or fails its checksums. */
+    /** The replica cannot be read, or fails its checksums. */
     DAMAGED,
-    /** It is readable, but does not match the seal decision. */
+    /** The replica is readable, but does not match the seal decision. */
     DIFFERENT,
     MISSING,
-    /** Its server does not answer. */
+    /** The replica's server does not answer. */
     SILENT;
 
     /** Returns whether the replica must be replaced. */

@@ -8,7 +8,7 @@ public enum ExitCode {
   USAGE(2),
   NOT_FOUND(3),
   DENIED(4),
-  /** It exists already, or another precondition does not hold. */
+  /** The target already exists, or another precondition does not hold. */
   EXISTS(5),
   QUOTA_EXCEEDED(6),
   UNHEALTHY(10),

@@ -17,9 +17,9 @@ public final class Output {
 
   /** The values of {@code -o}. */
   public enum Format {
-    /** For people. */
+    /** An aligned table for people to read. */
     table,
-    /** For programs; numbers are numbers. */
+    /** JSON for programs, in which numbers are not quoted. */
     json,
     /** For {@code cut} and {@code while read}: tabs between cells, no heading. */
     plain

@@ -21,7 +21,7 @@ final class PermissionTargets {
     void apply(FileInfo entry) throws OnceFsException;
   }
 
-  /** Goes on with the next path after a failure. */
+  /** Applies the change to each path, and continues with the next path after a failure. */
   void forEach(OnceFs fs, List<String> paths, Change change) throws Exception {
     PathFailures.forEach(
         Globs.expand(fs, paths),

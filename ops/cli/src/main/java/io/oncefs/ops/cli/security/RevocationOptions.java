@@ -64,7 +64,7 @@ final class RevocationOptions {
           revoked.row(idOf.apply(each));
           count++;
         } catch (NotFound gone) {
-          // It has expired, or somebody else was faster.
+          // The entry has expired, or another caller revoked it first.
         }
       } else if (by.isEmpty()) {
         unknownLeft++;

@@ -96,7 +96,7 @@ class LostHostTest {
   }
 
   @Test
-  void anotherHostDoesNotWaitForAnIdThatNobodyChooses() throws Exception {
+  void anotherHostDoesNotWaitForAnIdThatNoHostWillChoose() throws Exception {
     assertDetectsTheRunningQuorum(List.of(other, lost));
   }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ShellQuoteTest {
   @Test
-  void onlyWhatAShellWouldTakeOtherwiseIsQuoted() {
+  void quotesOnlyWordsThatAShellWouldInterpret() {
     assertEquals("/a/b-1.log", ShellQuote.of("/a/b-1.log"));
     assertEquals("'/a b'", ShellQuote.of("/a b"));
     assertEquals("'/it'\\''s'", ShellQuote.of("/it's"));

@@ -51,7 +51,7 @@ class DoctorTest {
   }
 
   @Test
-  void itChecksEveryServerAndTheDirectoriesBesideTheConfiguration() throws Exception {
+  void checksEveryServerAndTheDirectoriesBesideTheConfiguration() throws Exception {
     DeploymentHome home = new DeploymentHome(directory);
     DeploymentTls.create(home, "test", List.of());
     try (LocalCluster cluster = LocalCluster.start(home, 1, 2)) {
@@ -133,7 +133,7 @@ class DoctorTest {
   }
 
   @Test
-  void itWorksBeforeAnyServerRuns() throws Exception {
+  void worksBeforeAnyServerRuns() throws Exception {
     String master = "127.0.0.1:" + new Ports().freeRange(3);
     CommandResult result =
         CommandResult.run("doctor", "-m", master, "--dir", directory + "/unmounted", "-o", "json");
@@ -179,7 +179,7 @@ class DoctorTest {
   }
 
   @Test
-  void unfitValuesAreFindings() throws IOException {
+  void reportsUnsuitableValues() throws IOException {
     assertEquals(Status.OK, DirectoryChecks.fileSystem("/d", "xfs").status());
     assertEquals(Status.WARN, DirectoryChecks.fileSystem("/d", "nfs4").status());
     assertEquals(Status.FAIL, DirectoryChecks.fileSystem("/d", "tmpfs").status());

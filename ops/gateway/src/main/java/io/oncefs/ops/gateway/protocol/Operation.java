@@ -28,7 +28,7 @@ enum Operation {
       "",
       "list-type prefix delimiter marker max-keys continuation-token start-after fetch-owner"
           + " encoding-type",
-      // It asks for the restore status, which only archived objects have.
+      // The header asks for the restore status, which only archived objects have.
       "x-amz-optional-object-attributes"),
   HeadBucket("HEAD", Target.BUCKET, "", "", ""),
   CreateBucket("PUT", Target.BUCKET, "", "", "x-amz-acl x-amz-bucket-object-lock-enabled"),

@@ -28,7 +28,10 @@ final class Payload extends Content {
   private @Nullable FlexChecksum algorithm;
   private @Nullable SdkChecksum checksum;
 
-  /** Asked at the end, because it may be a trailer; null if there is nothing to compare. */
+  /**
+   * Supplies the expected checksum, and is called at the end because the checksum may be in a
+   * trailer. Null if there is nothing to compare.
+   */
   private @Nullable Supplier<@Nullable String> expectedChecksum;
 
   private long count;

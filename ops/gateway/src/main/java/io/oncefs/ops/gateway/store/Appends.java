@@ -256,7 +256,7 @@ public final class Appends {
         request.appendWith(writer);
         return;
       }
-      // The writer has appended here: just now, or before a truncate.
+      // The writer has already appended at this offset, either just now or before a truncation.
       if (request.caller().fs().stat(file.id()).length() != request.offset()) {
         throw new Moved();
       }

@@ -77,7 +77,8 @@ public final class Buckets {
         fs.mkdir(path);
         return;
       }
-      // It is private before it has its name, so that a failure cannot leave it readable.
+      // Make the directory private before renaming it into place, so that a failure cannot leave it
+      // readable.
       Staging staging = new Staging(caller);
       String staged = staging.newPath();
       try {

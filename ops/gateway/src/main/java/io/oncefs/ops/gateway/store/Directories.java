@@ -67,7 +67,8 @@ final class Directories {
       fs.mkdir(directory.path());
       return;
     }
-    // It is shared before it has its name, so that another user's concurrent put is not refused.
+    // Set the directory's permissions before renaming it into place, so that another user's
+    // concurrent put is not refused.
     Staging staging = new Staging(caller);
     String staged = staging.newPath();
     try {
@@ -163,7 +164,7 @@ final class Directories {
     } catch (DirectoryNotEmpty stays) {
       ObjectInfo.replaceHeaders(fs, directory.path(), Map.of());
       fs.removeAttribute(directory.path(), MARKER);
-      // Its last entry may have gone while it was still marked.
+      // The directory's last entry may have been deleted while it was still marked.
       prune(directory);
     }
   }

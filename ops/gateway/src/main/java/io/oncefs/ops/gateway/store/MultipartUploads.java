@@ -176,7 +176,7 @@ public final class MultipartUploads {
         long sum = fs.list(each.getKey().path()).stream().mapToLong(FileInfo::length).sum();
         bytes.merge(each.getValue(), sum, Long::sum);
       } catch (NotFound ended) {
-        // It holds nothing any more.
+        // The upload has ended, so it holds no bytes.
       }
     }
     return bytes;

@@ -58,7 +58,8 @@ final class PartQuotas {
       return;
     }
     Map<String, Long> uploads = pending.bytesByTarget();
-    // The upload replaces the object that is there, and the part an earlier one with its number.
+    // The upload replaces the existing object, and the part replaces an earlier part with the same
+    // number.
     long change = length - lengthOf(part) - lengthOf(target);
     for (String directory : limited) {
       long needed = change;

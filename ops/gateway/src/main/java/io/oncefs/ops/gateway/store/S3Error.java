@@ -98,7 +98,7 @@ public final class S3Error extends IOException {
         failure instanceof Corrupt ? Code.InternalError : Code.ServiceUnavailable, message);
   }
 
-  /** For an operation that has lost the race against other changes too often. */
+  /** Returns the error for an operation that has lost the race against other changes too often. */
   static S3Error contended(String key) {
     return new S3Error(Code.SlowDown, "Other requests keep changing " + key + ". Try again.");
   }

@@ -73,7 +73,7 @@ public final class Staging {
       fs.delete(path, true);
       fs.emptyTrash(path);
     } catch (NotFound moved) {
-      // It was published, or another gateway was faster.
+      // The staged entry was published, or another gateway removed it first.
     } catch (OnceFsException failed) {
       LOG.warn("cannot remove {}: {}", path, failed.getMessage());
     }

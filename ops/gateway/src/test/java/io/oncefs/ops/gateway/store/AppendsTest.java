@@ -67,7 +67,7 @@ class AppendsTest {
   }
 
   @Test
-  void ofTwoRequestsInFlightOnBothGatewaysExactlyOneSucceedsOnBoth() throws Exception {
+  void exactlyOneOfTwoConcurrentRequestsSucceedsOnBothGateways() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(4);
     try {
       for (int offset = 0; offset < 25; offset++) {

@@ -111,7 +111,7 @@ class ListingTest {
   }
 
   @Test
-  void textThatIsNoPathIsOnlyCompared() throws Exception {
+  void acceptsPrefixesAndStartKeysThatAreNotValidPaths() throws Exception {
     for (String odd : List.of("../", "../o", "..", "/", "a//", "a\0", "\u007f", "a".repeat(300))) {
       assertEquals(expected(odd, "", ""), listed(odd, "", "", 1_000), odd);
       assertEquals(expected("", "/", odd), listed("", "/", odd, 1_000), odd);

@@ -93,7 +93,7 @@ class RecoverableWriterTest extends AbstractRecoverableWriterTest {
   }
 
   @Test
-  void aLateTruncationIsNeverPaperedOver() throws Exception {
+  void aLateTruncationFailsPersistRecoveryAndCommit() throws Exception {
     RecoverableFsDataOutputStream out = writer().open(file);
     ResumeRecoverable checkpoint = persist(out, "12345");
     FileInfo hidden = Deployment.ADMIN.list(directory.getPath()).get(0);

@@ -90,7 +90,7 @@ class FileSystemTest {
   }
 
   @Test
-  void ofSixteenClientsThatRenameToOneTargetExactlyOneWins() throws Exception {
+  void exactlyOneOfSixteenRenamesToOneTargetWins() throws Exception {
     CyclicBarrier start = new CyclicBarrier(16);
     List<Callable<String>> clients = new ArrayList<>();
     for (int i = 0; i < 16; i++) {

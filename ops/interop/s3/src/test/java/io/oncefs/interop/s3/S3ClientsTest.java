@@ -136,7 +136,8 @@ class S3ClientsTest {
 
   @Test
   void manyKeysAreListedInOrder() throws Exception {
-    // Half are in one directory. The others are in many, beside files that sort before those.
+    // Half of the keys are in one directory. The others are spread over many directories, each
+    // beside a file that sorts before it.
     List<String> keys = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       keys.add(i % 2 == 0 ? "flat/" + i : "tree/" + i / 200 + (i % 200 == 1 ? ".txt" : "/" + i));

@@ -43,7 +43,7 @@ public final class Fixes {
     return add("a chunkserver", "");
   }
 
-  /** For a cluster that has none. */
+  /** Returns the advice for a cluster that has no chunkservers. */
   String addChunkservers(int count) {
     return add(count + " chunkservers", " --count " + count);
   }
@@ -55,7 +55,7 @@ public final class Fixes {
         : "add " + what + ": oncefs add-chunkserver --dir " + quoted(home) + option;
   }
 
-  /** For the configured masters that have no vote. */
+  /** Returns the advice for the configured masters that are not voters. */
   String replaceMasters(LogStatus log) {
     Path home = deployment.home();
     List<String> missing =

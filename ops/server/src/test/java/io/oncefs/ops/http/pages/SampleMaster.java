@@ -174,7 +174,7 @@ final class SampleMaster implements MasterView {
         store,
         new Generation(1),
         "10.0.1." + number + ":9650",
-        // Without an admin HTTP address, the health check asks nobody.
+        // Without an admin HTTP address, the health check does not contact this server.
         "",
         "",
         live,

@@ -25,7 +25,7 @@ public abstract class Actor {
     this.client = client;
   }
 
-  /** Does one thing, and then calls {@link #next}. */
+  /** Performs one operation, and then calls {@link #next}. */
   protected abstract void act();
 
   final void clientStarted() {

@@ -84,7 +84,7 @@ public abstract class ActorWorkload {
     run.guarded(task);
   }
 
-  /** Puts a check off until every tail is sealed. */
+  /** Defers a check until every tail is sealed. */
   public final void atEnd(Runnable check) {
     finalChecks.add(check);
   }

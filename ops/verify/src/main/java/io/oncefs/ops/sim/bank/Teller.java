@@ -45,7 +45,7 @@ final class Teller extends BankActor {
   @Override
   protected void act() {
     bank.attempted();
-    // It may not have saved its position.
+    // Sometimes repeat an earlier sequence, like a teller that did not save its position.
     Posting transfer =
         new Posting(
             number, Math.max(1, sequence - (random.nextInt(6) == 0 ? 1 + random.nextInt(2) : 0)));
@@ -66,7 +66,7 @@ final class Teller extends BankActor {
         });
   }
 
-  /** It gives up a sequence that was aborted and then overtaken. */
+  /** Skips a sequence that was aborted and then overtaken by a later one. */
   @Override
   void failed(Failure failure) {
     if (failure.kind() == Failure.Kind.PRECONDITION_FAILED && failure.detail() > 0) {
@@ -129,7 +129,8 @@ final class Teller extends BankActor {
         status.parts().stream()
             .map(each -> write(session(), each.staged(), bytes))
             .toArray(CompletableFuture<?>[]::new);
-    // A hasty client does not wait for its appends. The masters must not rely on it.
+    // Sometimes the client does not wait for all its appends. The masters must not depend on
+    // clients waiting.
     then(
         CompletableFuture.allOf(
             Arrays.copyOf(written, random.nextInt(8) == 0 ? 1 : written.length)),

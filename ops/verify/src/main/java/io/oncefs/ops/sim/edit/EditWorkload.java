@@ -36,7 +36,7 @@ public final class EditWorkload extends ActorWorkload {
 
   final FileSystemModel model;
 
-  /** They are ended with the workload. */
+  /** The tailers, which are stopped when the workload ends. */
   final List<TailSession> tailers = new ArrayList<>();
 
   private long records;

@@ -43,7 +43,7 @@ final class EditedFileReader extends EditActor {
     }
 
     /**
-     * @param whole whether the pass was told that the file ends here
+     * @param whole whether the reader reported the end of the file here
      */
     void end(boolean whole) {
       int lastVersion = file.version();
@@ -71,7 +71,7 @@ final class EditedFileReader extends EditActor {
     }
 
     /**
-     * @param wanted the end of what was asked for
+     * @param wanted the end offset of the requested range
      */
     void failed(Failure failure, long wanted) {
       boolean justified =

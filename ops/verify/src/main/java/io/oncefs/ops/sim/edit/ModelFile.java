@@ -24,7 +24,9 @@ final class ModelFile {
     }
   }
 
-  /** What a file in a snapshot was copied from. Its length is open until somebody has seen it. */
+  /**
+   * The source of a file in a snapshot. Its length is undetermined until a client has observed it.
+   */
   private record Origin(ModelFile file, int version, long minimum, long nanos) {}
 
   final Map<Long, Placed> records = new HashMap<>();

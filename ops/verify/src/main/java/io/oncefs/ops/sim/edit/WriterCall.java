@@ -116,7 +116,7 @@ final class WriterCall {
 
   /**
    * Without a timeout, an outcome is unknown only if the writer had to stop and its record can have
-   * been freed. A fenced writer must be told of the fence even then.
+   * been freed. A fenced writer must be notified of the fence even then.
    */
   private boolean mayBeUnknown(Failure failure, boolean fenced, long previous) {
     if (deliveryTimedOut() || after.gone()) {
@@ -157,9 +157,9 @@ final class WriterCall {
   }
 
   /**
-   * A sequence that the writer is past was repeated or resolved.
+   * Checks the answer to a repeat or a resolution of a sequence that the writer has already passed.
    *
-   * @param answer null if the sequence is said to be never recorded
+   * @param answer null if the sequence was reported as never recorded
    */
   void lookedUp(long recordId, @Nullable Appended answer) {
     expect(

@@ -5,7 +5,7 @@ import static io.oncefs.ops.cli.file.follow.Fingerprint.WINDOW_BYTES;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Decides what it means when a file begins with the whole content of the copy before it. */
+/** Selects how to interpret a file that begins with the whole content of the preceding copy. */
 public enum CopyMode {
   /** The file continues the copy, unless both only repeat the same lines. */
   AUTO,

@@ -12,7 +12,8 @@ import java.util.Arrays;
  * @param headOffset where {@code head} begins
  * @param head the first bytes of the file; empty if an earlier run shipped them
  */
-@SuppressWarnings("ArrayRecordComponent") // It is never compared, and the arrays never change.
+@SuppressWarnings(
+    "ArrayRecordComponent") // Fingerprints are never compared, and the arrays never change.
 record Fingerprint(long end, byte[] tail, long headOffset, byte[] head) {
   /** How much of the tail is kept. It has to reach back into a copy that missed the last lines. */
   static final int TAIL_BYTES = 1 << 20;

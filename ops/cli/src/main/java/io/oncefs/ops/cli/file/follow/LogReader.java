@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Reads whole lines from a local log and its rotated copies, in order.
  *
  * <p>Each poll lists the copies, and finds the <i>anchor</i>: the oldest file after the {@link
- * Watermark} that matches the {@link Fingerprint}. It reads on from there. So a running reader
- * decides like one that was just started from the stored position and watermark.
+ * Watermark} that matches the {@link Fingerprint}. Reading continues from there. A running reader
+ * therefore behaves like one that was just started from the stored position and watermark.
  *
  * <p>A rotation takes several steps. When the files could be between two of them, the reader waits.
  */
@@ -182,7 +182,8 @@ final class LogReader implements Closeable {
       reportLateWrites(copies.size());
       return copies.size();
     }
-    // Times can be equal, or go back. Without a tail, any copy that is long enough would match.
+    // Search the other copies too, because modification times can be equal or go backwards. This
+    // needs a tail, or any copy that is long enough would match.
     for (int i = copies.size() - 1; i >= 0 && shipped.tail().length > 0 && !isFinished(); i--) {
       if (!isAfterWatermark(i) && matches(i)) {
         return i;

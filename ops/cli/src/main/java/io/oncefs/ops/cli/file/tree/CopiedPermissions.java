@@ -36,12 +36,13 @@ public final class CopiedPermissions implements Metadata {
       int mode = (limit.get().mode() | OWNER_ALL) & current.mode() & MODE_MASK;
       String group = limit.get().group();
       try {
-        // Only a directory that everybody can read stays as closed under another group.
+        // Change the group only if all users can read the directory. Otherwise the new group could
+        // gain access.
         boolean open = (current.mode() & READ_AND_TRAVERSE) == READ_AND_TRAVERSE;
         fs.setPermissions(
             target, open ? new FilePermissions("", group, mode) : current.limitedBy(limit.get()));
       } catch (PermissionDenied anotherUsers) {
-        // The user has chosen to copy into a directory of somebody else.
+        // The user chose to copy into a directory that another user owns.
         return;
       }
     }

@@ -35,7 +35,10 @@ public final class LocalTree implements FileTree {
     this.followLinks = followLinks;
   }
 
-  /** It keeps {@code ..}, whose meaning depends on links, except at the end of the path. */
+  /**
+   * Makes the path absolute. It keeps {@code ..}, whose meaning depends on links, except at the end
+   * of the path.
+   */
   @Override
   public String absolute(String typed) {
     String path = ClusterPath.normalize(Path.of(typed).toAbsolutePath().toString());
@@ -64,7 +67,7 @@ public final class LocalTree implements FileTree {
         try {
           entries.add(listed(each));
         } catch (NoSuchFileException deleted) {
-          // It was deleted after it was listed.
+          // The entry was deleted after it was listed.
         }
       }
     } catch (DirectoryIteratorException failed) {

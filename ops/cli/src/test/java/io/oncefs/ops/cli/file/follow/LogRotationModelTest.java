@@ -173,7 +173,7 @@ class LogRotationModelTest {
       String rest = restOfLine;
       writeLines();
       mayNotWrite();
-      // What the reader has not seen by now is lost, and is in no copy.
+      // Bytes that the reader has not seen by now are lost, and are in no copy.
       written.setLength(Math.max(kept, shipped.length()));
       restOfLine = written.length() == kept ? rest : "";
       trace.add("truncated");

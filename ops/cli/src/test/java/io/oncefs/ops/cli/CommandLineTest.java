@@ -106,7 +106,7 @@ class CommandLineTest {
   void summariesAreWholeSentences() {
     String help = CommandResult.run("--help").out().replaceAll("\\s+", " ");
     assertTrue(help.contains("cluster and verifies it. bootstrap-quorum Formats"), help);
-    assertTrue(help.contains("on this machine one at a time. stop"), help);
+    assertTrue(help.contains("on this machine one at a time. can-stop"), help);
   }
 
   @Test

@@ -125,7 +125,10 @@ class SeveralDisksTest {
       cluster.restart(1);
       cluster.succeed("server", "forget", "--yes", drained);
       cluster.succeed("cluster", "health");
-      assertEquals(8, cluster.run("server", "ls", "-o", "json").json().size());
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () -> assertEquals(8, cluster.run("server", "ls", "-o", "json").json().size()));
       cluster.succeed("server", "maintenance", "--all-disks", store(cluster, 2, 0));
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))

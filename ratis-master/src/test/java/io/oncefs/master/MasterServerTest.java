@@ -62,12 +62,19 @@ class MasterServerTest {
 
   @BeforeEach
   void startThree() throws IOException {
+    startQuorum(RaftTiming.quick());
+  }
+
+  /** Formats and starts three masters. The first has quick timeouts, the others the given ones. */
+  private void startQuorum(RaftTiming others) throws IOException {
+    configs.clear();
     List<String> addresses = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       addresses.add("127.0.0.1:" + FreePorts.row(2));
     }
     for (String address : addresses) {
-      MasterConfig config = config(addresses, address, RaftTiming.quick());
+      MasterConfig config =
+          config(addresses, address, configs.isEmpty() ? RaftTiming.quick() : others);
       MasterStorage.format(
           config.directory(), config.quorum(), config.self(), host.entropy().nextId());
       configs.add(config);
@@ -188,18 +195,19 @@ class MasterServerTest {
   @Test
   void aKilledLeaderIsReplacedLongBeforeAnyTimeout() throws IOException {
     stopAll();
-    RaftTiming never =
-        new RaftTiming(Duration.ofHours(1), Duration.ofHours(2), Duration.ofSeconds(2));
-    List<String> addresses = configs.stream().map(MasterConfig::address).toList();
-    for (String each : addresses.subList(1, 3)) {
-      servers.add(start(config(addresses, each, never)));
-    }
-    MasterServer onlyOneThatTimesOut = start(configs.get(0));
-    servers.add(onlyOneThatTimesOut);
+    // A new quorum, because the first master could not be elected if its log were the shortest.
+    startQuorum(new RaftTiming(Duration.ofHours(1), Duration.ofHours(2), Duration.ofSeconds(2)));
+    MasterServer onlyOneThatTimesOut = servers.get(0);
     create(1, "/before");
+    // An entry that is still in flight could split the vote, which only a timeout resolves.
     await()
+        .during(Duration.ofMillis(300))
         .atMost(PATIENCE)
-        .until(() -> servers.stream().allMatch(each -> each.status().counts().requests() == 1));
+        .until(
+            () ->
+                onlyOneThatTimesOut.log().leaderReady()
+                    && servers.stream().map(each -> each.log().log().lastIndex()).distinct().count()
+                        == 1);
 
     servers.remove(onlyOneThatTimesOut);
     onlyOneThatTimesOut.kill();

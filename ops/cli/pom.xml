@@ -72,7 +72,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait for servers, and every later module waits for this one. -->
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
           <environmentVariables>
             <!-- The processes that tests start are too short-lived to gain from the optimizing compiler. -->
             <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1 ${test.processes}</ONCEFS_JAVA_OPTS>

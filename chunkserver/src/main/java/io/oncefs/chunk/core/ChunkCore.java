@@ -23,6 +23,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.CloseWriter;
 import io.oncefs.protocol.ChunkRequest.CommitNotice;
+import io.oncefs.protocol.ChunkRequest.CommitParts;
 import io.oncefs.protocol.ChunkRequest.CommittedLength;
 import io.oncefs.protocol.ChunkRequest.Fence;
 import io.oncefs.protocol.ChunkRequest.FetchWriters;
@@ -30,6 +31,7 @@ import io.oncefs.protocol.ChunkRequest.ListWriters;
 import io.oncefs.protocol.ChunkRequest.OpenChunk;
 import io.oncefs.protocol.ChunkRequest.OpenWriter;
 import io.oncefs.protocol.ChunkRequest.Prepare;
+import io.oncefs.protocol.ChunkRequest.PrepareParts;
 import io.oncefs.protocol.ChunkRequest.RemoveWriter;
 import io.oncefs.protocol.ChunkRequest.ReturnTurn;
 import io.oncefs.protocol.ChunkRequest.Sealed;
@@ -78,6 +80,7 @@ public final class ChunkCore {
         || request instanceof OpenWriter
         || request instanceof CloseWriter
         || request instanceof ReturnTurn
+        || request instanceof PrepareParts
         || request instanceof RemoveWriter
         || request instanceof ListWriters) {
       onWriter(request, answer, now, effects);
@@ -85,6 +88,11 @@ public final class ChunkCore {
       onPrepare(prepare, answer, now, effects);
     } else if (request instanceof CommitNotice notice) {
       onCommitNotice(notice, answer, effects);
+    } else if (request instanceof CommitParts parts) {
+      if (primary != null) {
+        primary.onRoundCommitted(parts.decidedLsn(), now, effects);
+      }
+      effects.reply(answer, new ChunkReply.Done());
     } else if (request instanceof Fence) {
       replica.fence(answer, effects);
     } else if (request instanceof Sealed sealed) {

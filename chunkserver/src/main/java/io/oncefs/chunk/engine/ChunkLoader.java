@@ -12,6 +12,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.FirstBatch;
+import io.oncefs.protocol.TransactionBatch;
 import io.oncefs.protocol.WriterTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,24 @@ public final class ChunkLoader {
     for (long lsn = replica.committed() + 1; lsn <= replica.prepared().lsn(); lsn++) {
       above.add(positionAt(store, chunk, lsn));
     }
-    return new StoredChunk(replica, committedAt, above);
+    return new StoredChunk(replica, committedAt, above, endsUndecided(store, replica));
+  }
+
+  private static boolean endsUndecided(ChunkStore store, StoredReplica replica)
+      throws ReadFailed, StoreDamaged {
+    long last = replica.prepared().lsn() - 1;
+    boolean[] undecided = {false};
+    if (last >= Math.max(1, replica.committed())) {
+      store.records(
+          replica.chunk(),
+          last,
+          last + 1,
+          (before, records) -> {
+            undecided[0] = TransactionBatch.matches(records);
+            return true;
+          });
+    }
+    return undecided[0];
   }
 
   /**

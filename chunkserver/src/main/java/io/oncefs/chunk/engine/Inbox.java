@@ -7,9 +7,11 @@ import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
+import io.oncefs.protocol.ChunkRequest.CommitParts;
 import io.oncefs.protocol.ChunkRequest.Fence;
 import io.oncefs.protocol.ChunkRequest.FetchWriters;
 import io.oncefs.protocol.ChunkRequest.Prepare;
+import io.oncefs.protocol.ChunkRequest.PrepareParts;
 import io.oncefs.protocol.ChunkRequest.ReturnTurn;
 import io.oncefs.protocol.ChunkRequest.Sealed;
 import io.oncefs.protocol.FirstBatch;
@@ -32,7 +34,7 @@ final class Inbox {
   private final Queue<ShardEvent> events = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean awake = new AtomicBoolean();
   private final QueueBounds clients;
-  private final QueueBounds directWrites;
+  private final QueueBounds urgent;
   private final QueueBounds primaries;
 
   /** Limits the remaining requests, such as those for a chunk's length. */
@@ -54,7 +56,7 @@ final class Inbox {
       Runnable wake,
       Runnable scheduleDrain) {
     this.clients = new QueueBounds(settings.queueBytes(), settings.queueRequests());
-    this.directWrites = new QueueBounds(settings.queueBytes(), settings.queueRequests());
+    this.urgent = new QueueBounds(settings.queueBytes(), settings.queueRequests());
     this.primaries = new QueueBounds(settings.queueBytes() * 2, settings.queueRequests() * 2);
     this.queries = new QueueBounds(settings.queueBytes(), settings.queueRequests());
     this.clock = clock;
@@ -67,8 +69,7 @@ final class Inbox {
   void request(ChunkRequest request, Consumer<ChunkReply> answer) {
     Consumer<ChunkReply> counted = answer;
     if (request.lane() == ChunkRequest.Lane.APPEND) {
-      counted =
-          bounded(isDirectWrite(request) ? directWrites : clients, request, clock.nanos(), answer);
+      counted = bounded(isUrgent(request) ? urgent : clients, request, clock.nanos(), answer);
     } else if (request.lane() == ChunkRequest.Lane.REPLICATE) {
       counted = bounded(primaries, request, 0, answer);
     } else if (!(request instanceof Fence || request instanceof Sealed)) {
@@ -96,11 +97,13 @@ final class Inbox {
   }
 
   /**
-   * Whether the request belongs to a direct write. A chunk has at most one, and refusing it seals
-   * the chunk, so other appends must not use up their limit.
+   * Whether the request belongs to a direct write or to a round of transactions. A chunk has at
+   * most one, and refusing it seals the chunk, so other appends must not use up their limit.
    */
-  private static boolean isDirectWrite(ChunkRequest request) {
+  private static boolean isUrgent(ChunkRequest request) {
     return request instanceof ReturnTurn
+        || request instanceof PrepareParts
+        || request instanceof CommitParts
         || (request instanceof Append append && append.prepared() != null);
   }
 
@@ -126,6 +129,8 @@ final class Inbox {
       for (AppendRecord each : append.records()) {
         bytes += RECORD_BYTES + each.bytes().length();
       }
+    } else if (request instanceof PrepareParts parts) {
+      bytes += parts.bytes().length();
     } else if (request instanceof Prepare prepare && prepare.content() instanceof Batch batch) {
       bytes += batch.payload().length() + (long) RECORD_BYTES * batch.records().size();
     }
@@ -171,10 +176,10 @@ final class Inbox {
   }
 
   long waitingBytes() {
-    return clients.bytes() + directWrites.bytes() + primaries.bytes();
+    return clients.bytes() + urgent.bytes() + primaries.bytes();
   }
 
   int waitingRequests() {
-    return clients.requests() + directWrites.requests() + primaries.requests();
+    return clients.requests() + urgent.requests() + primaries.requests();
   }
 }

@@ -2,11 +2,14 @@ package io.oncefs.client;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
 import io.oncefs.protocol.TransactionChange.NewPart;
+import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the parts of one transaction to their staged files. Up to 1 MiB waits in memory, so that a
- * small transaction stages all its parts at once. Not thread-safe.
+ * small transaction can send its parts with the commit instead. Not thread-safe.
  */
 final class StagedParts {
 
-  static final int BUFFER_BYTES = 1 << 20;
+  static final int BUFFER_BYTES = Limits.SMALL_TRANSACTION_BYTES_MAX;
 
   /** Keeps the largest transaction within the chunks that one commit may link. */
   private static final long STREAMED_CHUNK_BYTES_MIN = 4L << 20;
@@ -93,6 +96,21 @@ final class StagedParts {
     }
   }
 
+  /**
+   * Returns all parts if they are still in memory and small enough for one request; otherwise null.
+   */
+  @Nullable List<SmallPart> small() {
+    List<SmallPart> parts = new ArrayList<>();
+    for (Part each : byFile.values()) {
+      if (each.staged != null || each.length > Limits.ROUND_BYTES_PER_FILE_MAX) {
+        return null;
+      }
+      Slice bytes = Slice.of(each.buffer.toByteArray());
+      parts.add(new SmallPart(each.target.file(), bytes, bytes.crc32c()));
+    }
+    return parts;
+  }
+
   /** Waits until all bytes are durable, and returns the length of each part. */
   List<Long> finish() throws OnceFsException {
     send(true);
@@ -123,11 +141,14 @@ final class StagedParts {
         fresh.stream()
             .map(each -> new NewPart(each.target.file(), chunkBytes(each, last)))
             .toList();
-    List<TransactionStatus.Part> all =
+    TransactionStatus status =
         Transactions.unlessAborted(
                 transactions.step(request -> new AddTransactionParts(request, id, added)))
-            .status()
-            .parts();
+            .status();
+    if (status.state() == TransactionStatus.State.COMMITTED) {
+      throw new TransactionCommitted("an earlier request has committed the transaction");
+    }
+    List<TransactionStatus.Part> all = status.parts();
     for (int i = 0; i < fresh.size(); i++) {
       FileId staged = all.get(all.size() - fresh.size() + i).staged();
       fresh.get(i).staged = appenders.staged(staged, added.get(i).chunkBytes());

@@ -2,6 +2,7 @@ package io.oncefs.client;
 
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus.State;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>One transaction can append 64 GiB to 1,000 files, in bounded memory. Each file gets at least
- * one new chunk, so put many records into one transaction.
+ * <p>One transaction can append 64 GiB to 1,000 files, in bounded memory. Up to 1 MiB, with 256 KiB
+ * for each file, is committed in the files' open chunks. A larger or a prepared transaction adds at
+ * least one chunk to each file, and costs much more.
  *
  * <p>If an append fails, it throws the cause and the transaction is aborted. Every method except
  * {@link #abort} and {@link #close} throws {@link TransactionAborted} once it finds the transaction
@@ -53,6 +55,11 @@ public final class Transaction implements AutoCloseable {
   private @Nullable List<Long> lengths;
 
   private @Nullable CommitResult result;
+
+  /**
+   * Whether the parts were sent with a commit, which may still take effect until they are staged.
+   */
+  private boolean sentSmall;
 
   /** Set when this client gives the transaction up. It never asks for a commit afterwards. */
   private boolean abandoned;
@@ -129,7 +136,7 @@ public final class Transaction implements AutoCloseable {
 
   private boolean isAppendable() throws TransactionAborted {
     requireNotAbandoned();
-    if (lengths != null) {
+    if (lengths != null || sentSmall) {
       throw new IllegalStateException("nothing can be appended after prepare() or commit()");
     }
     return !duplicate;
@@ -157,7 +164,13 @@ public final class Transaction implements AutoCloseable {
       try {
         lengths = parts.finish();
       } catch (OnceFsException failed) {
-        throw abandon(failed);
+        OnceFsException thrown = abandon(failed);
+        if (state != State.COMMITTED) {
+          throw sentSmall && state == State.OPEN ? Transactions.outcomeUnknown(id, failed) : thrown;
+        }
+        // The small commit took effect after all. The masters answer every later step with it.
+        abandoned = false;
+        return List.of();
       }
     }
     return lengths;
@@ -207,9 +220,7 @@ public final class Transaction implements AutoCloseable {
    */
   public synchronized CommitResult commit() throws OnceFsException {
     if (result == null) {
-      requireNotAbandoned();
-      CommitResult committed =
-          Transactions.result(transactions.commit(id, state == State.OPEN ? finishParts() : null));
+      CommitResult committed = decide();
       state = State.COMMITTED;
       parts.close();
       result =
@@ -217,6 +228,29 @@ public final class Transaction implements AutoCloseable {
               id, committed.duplicate(), committed.parts().stream().map(this::asNamed).toList());
     }
     return result;
+  }
+
+  private CommitResult decide() throws OnceFsException {
+    if (abandoned && sentSmall && !state.isDecided()) {
+      // The parts are gone, so the first decision is either the earlier commit or this abort.
+      MasterReply.Transaction decided = transactions.abortOrFind(id);
+      state = decided.status().state();
+      return Transactions.result(Transactions.unlessAborted(decided));
+    }
+    requireNotAbandoned();
+    List<SmallPart> small = state == State.OPEN && lengths == null ? parts.small() : null;
+    boolean first = small != null && !sentSmall;
+    MasterReply.Transaction reply = null;
+    if (small != null) {
+      sentSmall = true;
+      reply = transactions.commitSmall(id, small);
+    }
+    if (reply == null) {
+      reply = transactions.commit(id, state == State.OPEN ? finishParts() : null);
+    }
+    // Nobody else can commit an open transaction, so a retry within this call is no duplicate.
+    return Transactions.result(
+        new MasterReply.Transaction(reply.status(), reply.changed() || first));
   }
 
   /** The caller looks a part up by the path that it used, even if the file was renamed since. */

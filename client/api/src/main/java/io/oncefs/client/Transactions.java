@@ -7,7 +7,9 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
+import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
 import java.nio.charset.StandardCharsets;
@@ -151,20 +153,48 @@ public final class Transactions {
     return step(request -> new AbortTransaction(request, id));
   }
 
-  MasterReply.Transaction commit(long id, @Nullable List<Long> lengths) throws OnceFsException {
+  /** Aborts a transaction whose commit is in doubt, and returns its decision. */
+  MasterReply.Transaction abortOrFind(long id) throws OnceFsException {
     try {
-      return unlessAborted(step(request -> new CommitTransaction(request, id, lengths)));
-    } catch (DeadlineExceeded inDoubt) {
-      throw new OutcomeUnknown(
-          "transaction "
-              + id
-              + " may or may not be committed; commit it again or run `oncefs txn show "
-              + id
-              + "` to find out: "
-              + inDoubt.getMessage(),
-          "",
-          0);
+      return tryAbort(id);
+    } catch (DeadlineExceeded | Unavailable inDoubt) {
+      throw outcomeUnknown(id, inDoubt);
     }
+  }
+
+  MasterReply.Transaction commit(long id, @Nullable List<Long> lengths) throws OnceFsException {
+    return sendCommit(id, request -> new CommitTransaction(request, id, lengths));
+  }
+
+  /** Commits parts that were not staged. Returns null if the masters need them staged. */
+  MasterReply.@Nullable Transaction commitSmall(long id, List<SmallPart> parts)
+      throws OnceFsException {
+    try {
+      return sendCommit(id, request -> new CommitSmallTransaction(request, id, parts));
+    } catch (PreconditionFailed | UpgradeRequired mustStage) {
+      return null;
+    }
+  }
+
+  private MasterReply.Transaction sendCommit(
+      long id, Function<RequestId, MasterRequest.Change> commit) throws OnceFsException {
+    try {
+      return unlessAborted(step(commit));
+    } catch (DeadlineExceeded inDoubt) {
+      throw outcomeUnknown(id, inDoubt);
+    }
+  }
+
+  static OutcomeUnknown outcomeUnknown(long id, OnceFsException cause) {
+    return new OutcomeUnknown(
+        "transaction "
+            + id
+            + " may or may not be committed; commit it again or run `oncefs txn show "
+            + id
+            + "` to find out: "
+            + cause.getMessage(),
+        "",
+        0);
   }
 
   static MasterReply.Transaction unlessAborted(MasterReply.Transaction reply)

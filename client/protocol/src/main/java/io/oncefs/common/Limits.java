@@ -78,6 +78,15 @@ public final class Limits {
   /** Bytes that one transaction appends to all its files. */
   public static final long TRANSACTION_BYTES_MAX = 64L << 30;
 
+  /** Bytes of a transaction that is committed in its targets' tails. A larger one is staged. */
+  public static final int SMALL_TRANSACTION_BYTES_MAX = 1 << 20;
+
+  /**
+   * Bytes that one round of small transactions appends to one file. They fit into an empty chunk of
+   * the smallest size, which may grow to four times its capacity.
+   */
+  public static final int ROUND_BYTES_PER_FILE_MAX = 256 << 10;
+
   /** Transactions of a cluster that are open or prepared. */
   public static final int TRANSACTIONS_UNDECIDED_MAX = 10_000;
 

@@ -83,8 +83,8 @@ public sealed interface ChunkReply {
   }
 
   /**
-   * Answers {@code Prepare}, and the {@code Append} of a direct write. Everything below {@code
-   * prepared} is durable on this replica.
+   * Answers {@code Prepare}, {@code PrepareParts}, and the {@code Append} of a direct write.
+   * Everything below {@code prepared} is durable on this replica.
    *
    * @param turn whether the grant is renewed for the next LSN. Only a primary sets it.
    */
@@ -101,6 +101,8 @@ public sealed interface ChunkReply {
    * @param committed the highest LSN that it knows to be committed
    * @param appendedMillis the server's wall clock when it last stored bytes of the chunk; 0 if it
    *     does not know
+   * @param beforeUndecided the position before the last batch, if that holds parts of transactions
+   *     and is not known to be committed; otherwise null
    */
   record Fenced(
       StoreId store,
@@ -108,18 +110,19 @@ public sealed interface ChunkReply {
       boolean sealed,
       Position prepared,
       long committed,
-      long appendedMillis)
+      long appendedMillis,
+      @Nullable Position beforeUndecided)
       implements ChunkReply {
     public Fenced(
         StoreId store, Generation generation, boolean sealed, Position prepared, long committed) {
-      this(store, generation, sealed, prepared, committed, 0);
+      this(store, generation, sealed, prepared, committed, 0, null);
     }
   }
 
   /**
-   * Answers {@code OpenChunk}, {@code CommitNotice}, {@code CloseWriter}, {@code RemoveWriter} and
-   * {@code ReturnTurn}. It also answers {@code Sealed} once the replica is sealed there, and {@code
-   * Verify} if the replica is intact.
+   * Answers {@code OpenChunk}, {@code CommitNotice}, {@code CommitParts}, {@code CloseWriter},
+   * {@code RemoveWriter} and {@code ReturnTurn}. It also answers {@code Sealed} once the replica is
+   * sealed there, and {@code Verify} if the replica is intact.
    */
   record Done() implements ChunkReply {}
 

@@ -183,6 +183,36 @@ public sealed interface ChunkRequest {
     }
   }
 
+  /**
+   * Asks the primary to store the parts of a round of transactions as one undecided batch on all
+   * replicas. It answers with a {@link ChunkReply.Vote}, and then admits nothing and reports no
+   * length until the batch is committed or the chunk is sealed.
+   *
+   * @param decidedLsn as in {@link CommitParts}, whose effect this request includes. It is refused
+   *     if the chunk has a later round.
+   */
+  @SentBy(MASTER)
+  record PrepareParts(ChunkId chunk, long decidedLsn, Slice bytes, int crc32c)
+      implements ChunkRequest {
+    @Override
+    public Lane lane() {
+      return Lane.APPEND;
+    }
+  }
+
+  /**
+   * Tells the primary that the masters have logged the commit of its undecided batch.
+   *
+   * @param decidedLsn the LSN that follows the chunk's last committed round; 0 if it has none
+   */
+  @SentBy(MASTER)
+  record CommitParts(ChunkId chunk, long decidedLsn) implements ChunkRequest {
+    @Override
+    public Lane lane() {
+      return Lane.APPEND;
+    }
+  }
+
   /** Asks a replica to durably refuse all further prepares, and to report its position. */
   @SentBy(MASTER)
   record Fence(ChunkId chunk) implements ChunkRequest {
@@ -238,7 +268,7 @@ public sealed interface ChunkRequest {
    * @param fromLsn where to start: 0, or the {@code nextLsn} of the previous page
    * @param max the page size, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    */
-  @SentBy(CLIENT)
+  @SentBy({CLIENT, MASTER})
   record FindRecords(
       ChunkId chunk,
       WriterId writer,

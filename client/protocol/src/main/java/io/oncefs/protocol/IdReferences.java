@@ -21,6 +21,8 @@ public final class IdReferences {
       return List.of(open.file());
     } else if (request instanceof TransactionChange.AddTransactionParts add) {
       return add.parts().stream().map(TransactionChange.NewPart::target).distinct().toList();
+    } else if (request instanceof TransactionChange.CommitSmallTransaction commit) {
+      return commit.parts().stream().map(TransactionChange.SmallPart::target).distinct().toList();
     }
     return List.of();
   }

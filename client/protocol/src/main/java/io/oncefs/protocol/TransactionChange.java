@@ -3,6 +3,7 @@ package io.oncefs.protocol;
 import static io.oncefs.protocol.CallContext.Role.CLIENT;
 
 import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,27 @@ public sealed interface TransactionChange extends MasterRequest.Change {
       lengths = lengths == null ? null : List.copyOf(lengths);
     }
   }
+
+  /**
+   * Commits an open transaction that has staged nothing, by appending these parts in the tails of
+   * their targets. The request itself is never logged. If the masters cannot commit it in this way,
+   * they answer {@code PRECONDITION_FAILED}, and the client stages the parts instead.
+   */
+  @SentBy(CLIENT)
+  record CommitSmallTransaction(RequestId request, long transaction, List<SmallPart> parts)
+      implements TransactionChange {
+    public CommitSmallTransaction {
+      parts = List.copyOf(parts);
+    }
+
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V4;
+    }
+  }
+
+  /** All bytes that a small transaction appends to one file. */
+  record SmallPart(FileId target, Slice bytes, int crc32c) {}
 
   /** Discards the staged files. */
   @SentBy(CLIENT)

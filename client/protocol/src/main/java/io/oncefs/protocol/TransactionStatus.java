@@ -45,7 +45,8 @@ public record TransactionStatus(
    * What a transaction appends to one file.
    *
    * @param path the target's path at the time of the answer; empty if it was deleted
-   * @param staged the hidden file that holds the bytes until the decision
+   * @param staged the hidden file that holds the bytes until the decision. A small transaction has
+   *     none, and gives its own id.
    * @param truncations how often the target had been truncated when the part was added
    * @param offset where the bytes are in the target; -1 until the commit, and for an empty part
    * @param length 0 until the transaction is prepared or committed

@@ -95,6 +95,8 @@ public final class SampleMessages {
     all.add(prepare(new Batch(List.of(), Slice.EMPTY)));
     all.add(prepare(new Batch(records(), WINDOW)));
     all.add(new ChunkRequest.CommitNotice(CHUNK, MAX_LONG));
+    all.add(new ChunkRequest.PrepareParts(CHUNK, MAX_LONG, Slice.of(new byte[] {1, 2}), -5));
+    all.add(new ChunkRequest.CommitParts(CHUNK, MAX_LONG));
     all.add(new ChunkRequest.Fence(CHUNK));
     all.add(new ChunkRequest.Sealed(CHUNK, FAR));
     all.add(new ChunkRequest.OpenChunk(NEXT_CHUNK));
@@ -150,6 +152,7 @@ public final class SampleMessages {
     all.add(new ChunkReply.Vote(FAR, true));
     all.add(new ChunkReply.Fenced(STORE, GENERATION, true, FAR, MAX_LONG));
     all.add(new ChunkReply.Fenced(STORE, GENERATION, false, Position.ZERO, 0));
+    all.add(new ChunkReply.Fenced(STORE, GENERATION, false, FAR, 1, 5, FAR));
     all.add(new ChunkReply.Done());
     all.add(new ChunkReply.Writers(WriterTable.EMPTY));
     all.add(new ChunkReply.Writers(TABLE));

@@ -1,15 +1,18 @@
 package io.oncefs.wire;
 
 import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
@@ -32,6 +35,12 @@ final class SampleTransactionMessages {
         new CommitTransaction(ID, 7, List.of()),
         new CommitTransaction(ID, 7, List.of(5L)),
         new CommitTransaction(ID, 7, null),
+        new CommitSmallTransaction(
+            ID,
+            7,
+            List.of(
+                new SmallPart(SampleValues.FILE, Slice.of(new byte[] {1, 2}), -5),
+                new SmallPart(new FileId(9), Slice.EMPTY, 0))),
         new AbortTransaction(ID, 7),
         new MasterRequest.GetTransaction(7),
         new MasterRequest.GetLastCommit("job"),

@@ -246,6 +246,11 @@ public final class MasterState {
     }
 
     @Override
+    public Result commitRound(Command.CommitRound command) {
+      return transactions.commitRound(command, new Stamp(nowMillis, clusterTimeMillis));
+    }
+
+    @Override
     public Result reclaim(Command.Reclaim command) {
       FileRow root = namespace.tree().row(command.root());
       if (root == null || !namespace.isDetached(root.id())) {

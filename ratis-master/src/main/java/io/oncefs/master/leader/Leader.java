@@ -344,6 +344,15 @@ public final class Leader implements SealContext {
   }
 
   @Override
+  public long lostRoundsFromLsn(ChunkId chunk) {
+    return views.read(
+        rows -> {
+          ChunkIndex index = new ChunkIndex(rows);
+          return index.mayHoldLostRounds(chunk) ? index.decidedLsn(chunk) : -1;
+        });
+  }
+
+  @Override
   public boolean mayBeLonger(ChunkRow chunk, StoreId store) {
     return views.read(rows -> new ChunkIndex(rows).mayBeLonger(chunk, store));
   }

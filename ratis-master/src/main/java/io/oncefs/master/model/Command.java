@@ -70,6 +70,7 @@ public sealed interface Command {
    * @param planned null, except in entries of release 09ea0a7b: a prepared chunk that becomes the
    *     next tail if it still can
    * @param appendedMillis the time of the last append to the chunk; 0 if no replica knows it
+   * @param uncommitted the parts of transactions in the chunk that the log may not have committed
    */
   record Seal(
       ChunkId chunk,
@@ -77,7 +78,8 @@ public sealed interface Command {
       List<StoreId> valid,
       @Nullable List<Candidate> nextTail,
       @Nullable PlannedChunk planned,
-      long appendedMillis)
+      long appendedMillis,
+      UncommittedParts uncommitted)
       implements Command {
     public Seal {
       valid = List.copyOf(valid);
@@ -90,7 +92,7 @@ public sealed interface Command {
         List<StoreId> valid,
         @Nullable List<Candidate> nextTail,
         @Nullable PlannedChunk planned) {
-      this(chunk, at, valid, nextTail, planned, 0);
+      this(chunk, at, valid, nextTail, planned, 0, UncommittedParts.NONE);
     }
 
     @Override
@@ -305,6 +307,24 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * Commits a round of small transactions, whose parts are stored in the tails of their targets. It
+   * commits all of them or none.
+   *
+   * @param votes one for each target that gets bytes
+   */
+  record CommitRound(List<RoundVote> votes, List<RoundMember> members) implements Command {
+    public CommitRound {
+      votes = List.copyOf(votes);
+      members = List.copyOf(members);
+    }
+
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.commitRound(this);
+    }
+  }
+
   /** Visits a command, with one method for each kind. */
   interface Cases<R> {
     R change(Change command);
@@ -346,5 +366,7 @@ public sealed interface Command {
     R continueSnapshot(ContinueSnapshot command);
 
     R expireTransactions(ExpireTransactions command);
+
+    R commitRound(CommitRound command);
   }
 }

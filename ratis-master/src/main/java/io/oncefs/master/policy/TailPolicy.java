@@ -1,5 +1,6 @@
 package io.oncefs.master.policy;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FileRow;
@@ -29,24 +30,29 @@ public final class TailPolicy {
   private final Predicate<StoreId> expired;
   private final Function<StoreId, AdminState> adminStates;
   private final ToIntFunction<ChunkRow> eligibleServers;
+  private final Predicate<ChunkId> mayHoldLostRounds;
 
   /**
    * Creates the policy for one point in time.
    *
    * @param files returns a chunk's file, or null if it was deleted
    * @param eligibleServers returns how many chunkservers could take a replica of such a chunk now
+   * @param mayHoldLostRounds whether a chunk predates a metadata restore, and may hold transactions
+   *     that its seal must roll back
    */
   public TailPolicy(
       Function<StoreId, @Nullable ServerRow> servers,
       Function<ChunkRow, @Nullable FileRow> files,
       Predicate<StoreId> expired,
       Function<StoreId, AdminState> adminStates,
-      ToIntFunction<ChunkRow> eligibleServers) {
+      ToIntFunction<ChunkRow> eligibleServers,
+      Predicate<ChunkId> mayHoldLostRounds) {
     this.servers = servers;
     this.files = files;
     this.expired = expired;
     this.adminStates = adminStates;
     this.eligibleServers = eligibleServers;
+    this.mayHoldLostRounds = mayHoldLostRounds;
   }
 
   /**
@@ -142,7 +148,10 @@ public final class TailPolicy {
         return SealReason.LEASE_EXPIRED;
       }
     }
-    return couldHaveMoreReplicas(row) ? SealReason.UNDER_REPLICATED : null;
+    if (couldHaveMoreReplicas(row)) {
+      return SealReason.UNDER_REPLICATED;
+    }
+    return mayHoldLostRounds.test(row.id()) ? SealReason.REQUESTED : null;
   }
 
   private boolean couldHaveMoreReplicas(ChunkRow row) {

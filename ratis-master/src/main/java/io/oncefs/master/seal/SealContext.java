@@ -26,6 +26,12 @@ public interface SealContext {
   boolean isRestored(ChunkId chunk);
 
   /**
+   * Returns the LSN from which an open chunk may hold rounds of transactions whose commits were
+   * lost in a metadata restore, or -1 if it can hold none.
+   */
+  long lostRoundsFromLsn(ChunkId chunk);
+
+  /**
    * Whether lost masters may have sealed this replica at a later position than the current seal.
    */
   boolean mayBeLonger(ChunkRow chunk, StoreId store);

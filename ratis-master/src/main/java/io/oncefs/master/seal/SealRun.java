@@ -9,8 +9,10 @@ import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.UncommittedParts;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.CleanSeal;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.rpc.CallFailure;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class SealRun {
   private static final Logger LOG = LoggerFactory.getLogger(SealRun.class);
   private static final long FENCE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SEARCH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final Set<SealReason> REPLICA_DELAY_REASONS =
       Set.of(SealReason.REPLICA_SILENT, SealReason.REPLICA_BROKEN, SealReason.TAIL_NOT_STARTED);
   private static final long PROPOSE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -45,6 +48,7 @@ final class SealRun {
   private final Sealer sealer;
   private final SealCoordinator coordinator;
   private final Queue<Waiter> waiters = new ArrayDeque<>();
+  private final UncommittedPartsFinder uncommitted = new UncommittedPartsFinder();
   private List<StoreId> unasked = List.of();
   private boolean started;
   private boolean tailWanted;
@@ -213,6 +217,7 @@ final class SealRun {
         CallListener.of(
             reply -> {
               if (reply instanceof ChunkReply.Fenced fenced) {
+                uncommitted.onFenced(store, fenced);
                 recordAppendTime(store, fenced.appendedMillis());
                 onFenced.accept(fenced);
               } else {
@@ -244,12 +249,46 @@ final class SealRun {
       return;
     }
     proposing = true;
+    long fromLsn = sealer.context().lostRoundsFromLsn(row.id());
+    StoreId informed = uncommitted.bestInformed(valid);
+    if (fromLsn < 0 || informed == null) {
+      propose(at, valid, -1);
+      return;
+    }
+    sealer.call(
+        this,
+        sealer.context().locate(coordinator.replica(informed)).destination(),
+        UncommittedPartsFinder.firstRoundFrom(row.id(), fromLsn),
+        SEARCH_TIMEOUT_NANOS,
+        CallListener.of(
+            reply -> {
+              if (reply instanceof ChunkReply.FoundRecords found) {
+                propose(
+                    at, valid, found.results().isEmpty() ? -1 : found.results().get(0).offset());
+              } else {
+                onSearchFailed(reply.toString());
+              }
+            },
+            (failure, detail) -> onSearchFailed(failure + " " + detail)));
+  }
+
+  /** Ends this seal. The next one fences again, and may find other replicas. */
+  private void onSearchFailed(String cause) {
+    sealer.refused(
+        this,
+        new Result.Refused(
+            Code.UNAVAILABLE, "cannot search " + row.id() + " for transactions: " + cause));
+  }
+
+  private void propose(Position at, List<StoreId> valid, long lostOffset) {
+    UncommittedParts parts =
+        new UncommittedParts(uncommitted.beforeUndecided(at, valid), lostOffset);
     List<Candidate> candidates =
         tailWanted ? sealer.context().nextTail(row, at.lsn() == 0, reason, bytesPerSecond) : null;
     sealer
         .proposer()
         .propose(
-            new Command.Seal(row.id(), at, valid, candidates, null, appendedMillis),
+            new Command.Seal(row.id(), at, valid, candidates, null, appendedMillis, parts),
             answer -> onProposalResult(answer, at, valid));
   }
 

@@ -44,6 +44,7 @@ final class NamespaceChangeHandler {
   private final TableViews views;
   private final Leader leader;
   private final FeatureLevelGate levels;
+  private final RoundCoordinator rounds;
   private final FileOptions defaults;
   private final ReplyFactory replies;
 
@@ -53,6 +54,7 @@ final class NamespaceChangeHandler {
       TableViews views,
       Leader leader,
       FeatureLevelGate levels,
+      RoundCoordinator rounds,
       FileOptions defaults,
       ReplyFactory replies) {
     this.proposer = proposer;
@@ -60,6 +62,7 @@ final class NamespaceChangeHandler {
     this.views = views;
     this.leader = leader;
     this.levels = levels;
+    this.rounds = rounds;
     this.defaults = defaults;
     this.replies = replies;
   }
@@ -77,6 +80,8 @@ final class NamespaceChangeHandler {
     }
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
+    } else if (request instanceof TransactionChange.CommitSmallTransaction commit) {
+      rounds.commit(commit, user, answer);
     } else {
       Command.Change command = new Command.Change(change, user);
       levels.require(command.level(), new PendingChange(command, answer)::propose, answer);

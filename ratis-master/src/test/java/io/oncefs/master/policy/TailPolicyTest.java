@@ -127,7 +127,8 @@ class TailPolicyTest {
         chunk -> file,
         expired::contains,
         store -> adminStates.getOrDefault(store, AdminState.IN_SERVICE),
-        chunk -> trusted);
+        chunk -> trusted,
+        chunk -> false);
   }
 
   private static ChunkRow chunk(long... stores) {

@@ -81,6 +81,8 @@ public final class Refusals {
     return new Refused(
         Code.OVERLOADED,
         0,
-        chunk + " is waiting for its writer table or for another writer's append; try again");
+        chunk
+            + " is waiting for its writer table, another writer's append or a transaction; try"
+            + " again");
   }
 }

@@ -5,6 +5,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
+import io.oncefs.protocol.TransactionBatch;
 import org.jspecify.annotations.Nullable;
 
 /** Validates an append request without looking at any state. Returns null if it is valid. */
@@ -19,6 +20,9 @@ final class AppendChecks {
     if (request.writer().isNamed() == (request.epoch().value() == 0)) {
       return Refusals.invalid(
           "a named writer needs an epoch, and an anonymous writer must use epoch 0");
+    }
+    if (request.writer().equals(TransactionBatch.WRITER)) {
+      return Refusals.invalid("this writer id is reserved for transactions");
     }
     if (request.previousSequence() < 0 || request.ackedThrough() < 0) {
       return Refusals.invalid("a sequence must not be negative");

@@ -101,7 +101,7 @@ final class InflightBatch {
     return after;
   }
 
-  /** Records the local vote for a direct write. The primary learns of the other votes later. */
+  /** Records the vote for a batch that commits later: a direct write, or an undecided batch. */
   void markVoted(long now) {
     votedNanos = now;
   }

@@ -39,6 +39,9 @@ final class Pipeline {
   private long admittedRecords;
   private long lastPayloadNanos;
 
+  /** The last batch, if it also needs the masters' decision to commit. */
+  private @Nullable InflightBatch undecided;
+
   Pipeline(int replicas, long now) {
     this.votedLsn = new long[replicas];
     this.votedAtNanos = new long[replicas];
@@ -54,11 +57,38 @@ final class Pipeline {
 
   /** Adds a record to the batch being built, or to a new one, and returns the batch's LSN. */
   long add(IdempotencyRecord record, Slice payload, long now) {
+    invariant(undecided == null, "nothing is admitted after an undecided batch");
     InflightBatch batch = building.peekLast();
     if (batch == null || batch.lsn() == 0 || !fits(batch, payload.length())) {
       batch = new InflightBatch(nextLsn++, now);
       building.addLast(batch);
     }
+    return add(batch, record, payload, now);
+  }
+
+  /** Adds a record as a batch of its own, which does not commit before {@link #decide}. */
+  long addUndecided(IdempotencyRecord record, Slice payload, long now) {
+    InflightBatch batch = new InflightBatch(nextLsn++, now);
+    building.addLast(batch);
+    undecided = batch;
+    return add(batch, record, payload, now);
+  }
+
+  boolean hasUndecided() {
+    return undecided != null;
+  }
+
+  /** Returns the undecided batch if every replica has voted for it. Otherwise returns null. */
+  @Nullable InflightBatch votedUndecided() {
+    return undecided != null && allVotedFor(undecided.lsn()) ? undecided : null;
+  }
+
+  /** Lets the undecided batch commit. */
+  void decide() {
+    undecided = null;
+  }
+
+  private long add(InflightBatch batch, IdempotencyRecord record, Slice payload, long now) {
     batch.add(record, payload);
     admittedLength += payload.length();
     admittedRecords++;
@@ -163,7 +193,7 @@ final class Pipeline {
    */
   @Nullable InflightBatch takeCommitted() {
     InflightBatch oldest = sent.peekFirst();
-    if (oldest == null || !allVotedFor(oldest.lsn())) {
+    if (oldest == null || oldest == undecided || !allVotedFor(oldest.lsn())) {
       return null;
     }
     sent.removeFirst();

@@ -24,6 +24,7 @@ import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.CommittedLength;
+import io.oncefs.protocol.ChunkRequest.PrepareParts;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.CleanSeal;
@@ -54,6 +55,7 @@ public final class Primary {
   private final StartDeadline startDeadline;
   private final WriterTableReservation reservation;
   private final DirectWrites directWrites;
+  private final TransactionRounds rounds;
   private final DeferredRequests deferred;
   private final PrimaryTimers timers = new PrimaryTimers();
   private final PrimaryState state = new PrimaryState();
@@ -98,6 +100,7 @@ public final class Primary {
             deferred,
             state,
             new Steps());
+    this.rounds = new TransactionRounds(pipeline);
     this.createdNanos = now;
   }
 
@@ -139,14 +142,29 @@ public final class Primary {
     }
   }
 
-  /** Handles a writer's request. */
+  /** Handles a request of a writer, or a round of transactions. */
   public void admit(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
+    if (request instanceof PrepareParts parts) {
+      onRoundCommitted(parts.decidedLsn(), now, effects);
+    }
     if (directWrites.intercepts(request)) {
       directWrites.onRequest(request, answer, now, effects);
     } else if (mayAdmit(request, answer, now, effects)) {
       reservation.touch(now);
       directWrites.observe(request, now);
-      respond(Objects.requireNonNull(sequencer).decide(request, now), answer, effects);
+      AdmissionResult result =
+          request instanceof PrepareParts parts
+              ? rounds.admit(chunk, parts, now)
+              : Objects.requireNonNull(sequencer).decide(request, now);
+      respond(result, answer, effects);
+    }
+  }
+
+  /** Commits the undecided batch if it ends at this LSN, and admits what waited for it. */
+  public void onRoundCommitted(long decidedLsn, long now, Effects effects) {
+    if (rounds.onCommitted(decidedLsn)) {
+      commit(now, effects);
+      admitDeferred(now, effects);
     }
   }
 
@@ -157,7 +175,9 @@ public final class Primary {
       effects.reply(answer, Refusals.notTail(chunk.chunk()));
     } else if (!state.isBefore(Phase.CLOSING)) {
       hold(answer);
-    } else if (sequencer == null || (state.is(Phase.STARTING) && startDeadline.isLarge())) {
+    } else if (sequencer == null
+        || rounds.defers(request)
+        || (state.is(Phase.STARTING) && startDeadline.isLarge())) {
       deferred.add(request, answer, now, effects);
     } else {
       return true;
@@ -166,12 +186,12 @@ public final class Primary {
   }
 
   /**
-   * Answers with the committed length. Waits during a direct write, because the writer may know a
-   * greater one.
+   * Answers with the committed length. Waits during a direct write or an undecided round, because
+   * the writer or the masters may know a greater one.
    */
   public void onCommittedLength(
       ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
-    if (directWrites.knowsLength()) {
+    if (directWrites.knowsLength() && rounds.knowsLength()) {
       effects.reply(
           answer,
           new ChunkReply.CommittedTo(
@@ -232,6 +252,8 @@ public final class Primary {
       }
     } else if (votes.isOverdue(now)) {
       requestSeal(SealReason.REPLICA_SILENT, effects);
+    } else if (rounds.isOverdue(now, settings.silenceMaxNanos())) {
+      requestSeal(SealReason.REQUESTED, effects);
     }
   }
 
@@ -300,6 +322,7 @@ public final class Primary {
         directWrites.onStored(vote.prepared(), state.is(Phase.SERVING), now, effects);
       }
       commit(now, effects);
+      rounds.vote(now, effects);
     } else if (awaited.lsn() == 0
         && state.is(Phase.STARTING)
         && sender != null

@@ -17,7 +17,7 @@ import java.util.Set;
  * SERVING      admitted   it is full or old, and there is a leader   CLOSING
  *                         it has no room, or its table must go       CLOSING
  * CLOSING      held       everything is committed                    SEALING
- * all above               a replica or a direct write fails          SEALING
+ * all above               a replica, direct write or round fails     SEALING
  *                         somebody else fences the local replica     FENCED
  * FENCED       held       a vote fails, or the seal takes too long   SEALING
  * SEALING      held       the seal is refused, or takes too long     REDIRECTING

@@ -17,6 +17,7 @@ import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ChunkRequest.Prepare;
 import io.oncefs.protocol.FirstBatch;
+import io.oncefs.protocol.TransactionBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -53,6 +54,9 @@ public final class Replica {
   private Position staged;
   private boolean diverged;
   private long appendedMillis;
+
+  /** The LSN of the newest {@link TransactionBatch}, if that may be undecided. Otherwise 0. */
+  private long transactionLsn;
 
   private Replica(
       ServerContext context,
@@ -91,13 +95,16 @@ public final class Replica {
           case COPYING -> ReplicaState.COPYING;
           case SEALED -> ReplicaState.SEALED;
         };
-    return new Replica(
-        context,
-        stored.replica().chunk(),
-        state,
-        stored.replica().description(),
-        stored.replica().prepared(),
-        new CommittedPrefix(stored.committedAt(), stored.above()));
+    Replica replica =
+        new Replica(
+            context,
+            stored.replica().chunk(),
+            state,
+            stored.replica().description(),
+            stored.replica().prepared(),
+            new CommittedPrefix(stored.committedAt(), stored.above()));
+    replica.transactionLsn = stored.endsUndecided() ? replica.staged.lsn() - 1 : 0;
+    return replica;
   }
 
   /**
@@ -121,6 +128,9 @@ public final class Replica {
       effects.persist(new Change.Create(first, staged), vote);
     } else {
       Batch batch = (Batch) request.content();
+      if (TransactionBatch.matches(batch.records())) {
+        transactionLsn = request.before().lsn();
+      }
       if (staged.length() > request.before().length()) {
         appendedMillis = context.wallMillis();
       }
@@ -210,7 +220,15 @@ public final class Replica {
         sealed,
         staged,
         sealed ? staged.lsn() : committed(),
-        appendedMillis);
+        appendedMillis,
+        sealed ? null : beforeUndecided());
+  }
+
+  /** An undecided batch is always the last one, because its primary admits nothing after it. */
+  private @Nullable Position beforeUndecided() {
+    return transactionLsn > 0 && transactionLsn == staged.lsn() - 1
+        ? prefix.at(transactionLsn)
+        : null;
   }
 
   /**

@@ -9,9 +9,17 @@ import java.util.List;
  *
  * @param committedAt the position at {@code replica.committed()}
  * @param above the positions of every LSN above that, up to {@code replica.prepared()}
+ * @param endsUndecided whether the last batch is a {@link io.oncefs.protocol.TransactionBatch} that
+ *     is not known to be committed
  */
-public record StoredChunk(StoredReplica replica, Position committedAt, List<Position> above) {
+public record StoredChunk(
+    StoredReplica replica, Position committedAt, List<Position> above, boolean endsUndecided) {
   public StoredChunk {
     above = List.copyOf(above);
+  }
+
+  /** Creates a replica without an undecided batch. */
+  public StoredChunk(StoredReplica replica, Position committedAt, List<Position> above) {
+    this(replica, committedAt, above, false);
   }
 }

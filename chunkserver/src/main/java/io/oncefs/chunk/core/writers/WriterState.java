@@ -8,6 +8,7 @@ import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.RecordKind;
+import io.oncefs.protocol.TransactionBatch;
 import io.oncefs.protocol.WriterRow;
 import io.oncefs.protocol.WriterTable;
 import java.util.ArrayList;
@@ -85,6 +86,9 @@ public final class WriterState {
    * Returns false, and changes nothing, if no correct primary could have admitted the record here.
    */
   private boolean tryApply(ChunkId chunk, long lsn, IdempotencyRecord record, long nowNanos) {
+    if (record.writer().equals(TransactionBatch.WRITER)) {
+      return true;
+    }
     WriterEntry before = entries.get(record.writer());
     if (!mayFollow(before, record)) {
       return false;

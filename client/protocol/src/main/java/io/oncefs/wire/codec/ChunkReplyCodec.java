@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
+import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkDescription;
@@ -162,13 +163,16 @@ public final class ChunkReplyCodec {
   }
 
   private static FencedReply write(Fenced fenced) {
-    return FencedReply.newBuilder()
-        .setStore(ValueCodec.write(fenced.store().id()))
-        .setGeneration(fenced.generation().value())
-        .setSealed(fenced.sealed())
-        .setPrepared(ValueCodec.write(fenced.prepared()))
-        .setCommitted(fenced.committed())
-        .setAppendedMillis(fenced.appendedMillis())
+    FencedReply.Builder message =
+        FencedReply.newBuilder()
+            .setStore(ValueCodec.write(fenced.store().id()))
+            .setGeneration(fenced.generation().value())
+            .setSealed(fenced.sealed())
+            .setPrepared(ValueCodec.write(fenced.prepared()))
+            .setCommitted(fenced.committed())
+            .setAppendedMillis(fenced.appendedMillis());
+    Position before = fenced.beforeUndecided();
+    return (before == null ? message : message.setBeforeUndecided(ValueCodec.write(before)))
         .build();
   }
 
@@ -179,7 +183,10 @@ public final class ChunkReplyCodec {
         fenced.getSealed(),
         ValueCodec.readPosition("fenced.prepared", fenced.hasPrepared(), fenced.getPrepared()),
         FieldChecks.notNegative("fenced.committed", fenced.getCommitted()),
-        fenced.getAppendedMillis());
+        fenced.getAppendedMillis(),
+        fenced.hasBeforeUndecided()
+            ? ValueCodec.readPosition("fenced.before_undecided", true, fenced.getBeforeUndecided())
+            : null);
   }
 
   private static ChunkReply.Writers read(WritersReply writers) {

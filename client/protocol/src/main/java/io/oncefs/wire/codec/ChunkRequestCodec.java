@@ -12,6 +12,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.CloseWriter;
 import io.oncefs.protocol.ChunkRequest.CommitNotice;
+import io.oncefs.protocol.ChunkRequest.CommitParts;
 import io.oncefs.protocol.ChunkRequest.CommittedLength;
 import io.oncefs.protocol.ChunkRequest.Fence;
 import io.oncefs.protocol.ChunkRequest.FetchBatches;
@@ -23,6 +24,7 @@ import io.oncefs.protocol.ChunkRequest.ListWriters;
 import io.oncefs.protocol.ChunkRequest.OpenChunk;
 import io.oncefs.protocol.ChunkRequest.OpenWriter;
 import io.oncefs.protocol.ChunkRequest.Prepare;
+import io.oncefs.protocol.ChunkRequest.PrepareParts;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.ChunkRequest.RemoveWriter;
 import io.oncefs.protocol.ChunkRequest.ReturnTurn;
@@ -74,6 +76,10 @@ public final class ChunkRequestCodec {
       call.setCommitNotice(write(notice));
     } else if (request instanceof Read read) {
       call.setRead(write(read));
+    } else if (request instanceof PrepareParts parts) {
+      call.setPrepareParts(TransactionCodec.write(parts));
+    } else if (request instanceof CommitParts parts) {
+      call.setCommitParts(TransactionCodec.write(parts));
     } else if (request instanceof OpenWriter open) {
       call.setOpenWriter(write(open));
     } else if (request instanceof CloseWriter close) {
@@ -143,6 +149,8 @@ public final class ChunkRequestCodec {
       case PREPARE -> PrepareCodec.read(call.getPrepare());
       case COMMIT_NOTICE -> read(call.getCommitNotice());
       case READ -> read(call.getRead());
+      case PREPARE_PARTS -> TransactionCodec.read(call.getPrepareParts());
+      case COMMIT_PARTS -> TransactionCodec.read(call.getCommitParts());
       case OPEN_WRITER -> read(call.getOpenWriter());
       case CLOSE_WRITER -> read(call.getCloseWriter());
       case RETURN_TURN -> AppendCodec.read(call.getReturnTurn());

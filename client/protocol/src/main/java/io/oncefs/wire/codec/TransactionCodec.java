@@ -2,24 +2,32 @@ package io.oncefs.wire.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.ChunkRequest.CommitParts;
+import io.oncefs.protocol.ChunkRequest.PrepareParts;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
 import io.oncefs.wire.proto.AddPartsProto;
 import io.oncefs.wire.proto.BeginTransactionProto;
+import io.oncefs.wire.proto.CommitPartsRequest;
+import io.oncefs.wire.proto.CommitSmallTransactionProto;
 import io.oncefs.wire.proto.CommitTransactionProto;
 import io.oncefs.wire.proto.PartLengthsProto;
+import io.oncefs.wire.proto.PreparePartsRequest;
 import io.oncefs.wire.proto.PrepareTransactionProto;
 import io.oncefs.wire.proto.RequestIdProto;
 import io.oncefs.wire.proto.TransactionChangeRequest;
@@ -65,6 +73,16 @@ public final class TransactionCodec {
         message.setLengths(PartLengthsProto.newBuilder().addAllLengths(lengths));
       }
       to.setTransaction(commit.transaction()).setCommit(message);
+    } else if (change instanceof CommitSmallTransaction commit) {
+      CommitSmallTransactionProto.Builder parts =
+          to.setTransaction(commit.transaction()).getCommitSmallBuilder();
+      for (SmallPart each : commit.parts()) {
+        parts
+            .addPartsBuilder()
+            .setTarget(each.target().value())
+            .setContent(ByteStrings.write(each.bytes()))
+            .setCrc32C(each.crc32c());
+      }
     } else {
       to.setTransaction(((AbortTransaction) change).transaction()).setAbort(true);
     }
@@ -98,10 +116,53 @@ public final class TransactionCodec {
               request,
               id,
               from.getCommit().hasLengths() ? read(from.getCommit().getLengths()) : null);
+      case COMMIT_SMALL ->
+          new CommitSmallTransaction(
+              request,
+              id,
+              parts(
+                  from.getCommitSmall().getPartsList(),
+                  each ->
+                      new SmallPart(
+                          new FileId(each.getTarget()),
+                          ByteStrings.read(each.getContent()),
+                          each.getCrc32C())));
       case ABORT -> new AbortTransaction(request, id);
       case CHANGE_NOT_SET ->
           throw new IllegalArgumentException("the change is missing or newer than this process");
     };
+  }
+
+  static PreparePartsRequest write(PrepareParts parts) {
+    return PreparePartsRequest.newBuilder()
+        .setChunk(parts.chunk().value())
+        .setDecidedLsn(parts.decidedLsn())
+        .setContent(ByteStrings.write(parts.bytes()))
+        .setCrc32C(parts.crc32c())
+        .build();
+  }
+
+  static PrepareParts read(PreparePartsRequest from) {
+    FieldChecks.within(
+        1, Limits.ROUND_BYTES_PER_FILE_MAX, "bytes of the parts", from.getContent().size());
+    return new PrepareParts(
+        new ChunkId(from.getChunk()),
+        FieldChecks.notNegative("prepare_parts.decided_lsn", from.getDecidedLsn()),
+        ByteStrings.read(from.getContent()),
+        from.getCrc32C());
+  }
+
+  static CommitPartsRequest write(CommitParts parts) {
+    return CommitPartsRequest.newBuilder()
+        .setChunk(parts.chunk().value())
+        .setDecidedLsn(parts.decidedLsn())
+        .build();
+  }
+
+  static CommitParts read(CommitPartsRequest from) {
+    return new CommitParts(
+        new ChunkId(from.getChunk()),
+        FieldChecks.notNegative("commit_parts.decided_lsn", from.getDecidedLsn()));
   }
 
   static String name(String name) {

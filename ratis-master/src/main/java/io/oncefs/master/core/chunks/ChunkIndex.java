@@ -27,6 +27,7 @@ import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.CopyOrder;
@@ -286,6 +287,19 @@ public final class ChunkIndex {
         && !row.isRemoved()
         && !row.isValid(store)
         && isUnconfirmed(store, row.id());
+  }
+
+  /**
+   * Returns the LSN that follows the last committed round in an open chunk, or 0 if it has none.
+   */
+  public long decidedLsn(ChunkId chunk) {
+    Long lsn = source.rows(ChunkTables.DECIDED_LSN).get(chunk);
+    return lsn == null ? 0 : lsn;
+  }
+
+  /** Whether lost masters may have committed small transactions in this open chunk. */
+  public boolean mayHoldLostRounds(ChunkId chunk) {
+    return isRestored(chunk) && Counters.level(source).includes(FeatureLevel.V4);
   }
 
   /** Whether the id is reserved for the successor of an open chunk. */

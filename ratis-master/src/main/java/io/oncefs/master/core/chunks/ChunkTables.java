@@ -84,6 +84,10 @@ public final class ChunkTables {
   public static final TableSpec<ChunkId, Present> OPEN =
       new TableSpec<>("open-chunks", Keys.CHUNK, Keys.PRESENT);
 
+  /** For each open chunk with small transactions, the LSN that follows its last committed round. */
+  public static final TableSpec<ChunkId, Long> DECIDED_LSN =
+      new TableSpec<>("decided-lsns", Keys.CHUNK, Keys.NUMBER);
+
   /** The ids that are reserved for the successors of open chunks, by the id of the open chunk. */
   public static final TableSpec<ChunkId, Long> PLANNED =
       new TableSpec<>("planned-chunks", Keys.CHUNK, Keys.NUMBER);

@@ -40,6 +40,7 @@ public final class Seals {
   private final Table<ExtentKey, ChunkSpan> extentRows;
   private final Table<Removed, Present> removed;
   private final Table<ChunkId, Present> open;
+  private final Table<ChunkId, Long> decidedLsns;
   private final Table<ReplicaKey, Present> unconfirmed;
   private final ReplicaCommands replicaCommands;
   private final Namespace namespace;
@@ -60,6 +61,7 @@ public final class Seals {
     this.extentRows = tables.table(ChunkTables.EXTENTS);
     this.removed = tables.table(ChunkTables.REMOVED);
     this.open = tables.table(ChunkTables.OPEN);
+    this.decidedLsns = tables.table(ChunkTables.DECIDED_LSN);
     this.unconfirmed = tables.table(ChunkTables.UNCONFIRMED);
     this.replicaCommands = replicaCommands;
     this.counters = new Counters(tables);
@@ -91,6 +93,7 @@ public final class Seals {
       }
       planned = planned(row, command);
       row = decide(row, command, nowMillis);
+      rollBack(row, command.uncommitted().lostOffset());
     }
     return new Result.Decided(index.info(row), first, nextTail(row, command.nextTail(), planned));
   }
@@ -139,12 +142,34 @@ public final class Seals {
         : null;
   }
 
+  /** An undecided batch is kept exactly if its commit is in the log. */
+  private Position end(Command.Seal command) {
+    Position before = command.uncommitted().beforeUndecided();
+    boolean committed = index.decidedLsn(command.chunk()) >= command.at().lsn();
+    return before == null || committed || !counters.supports(FeatureLevel.V4)
+        ? command.at()
+        : before;
+  }
+
+  /**
+   * Truncates the file at a round that the restored log lacks. Its transactions count as not
+   * committed, so their producers will append the same bytes again.
+   */
+  private void rollBack(ChunkRow sealed, long lostOffset) {
+    if (lostOffset >= sealed.start() && lostOffset < sealed.start() + sealed.sealedLength()) {
+      extents.truncate(namespace.tree().existing(sealed.file()), lostOffset);
+    }
+  }
+
   private ChunkRow decide(ChunkRow row, Command.Seal command, long nowMillis) {
     FileRow file = namespace.tree().row(row.file());
     if (file == null || !row.id().equals(file.lastChunk())) {
       throw new InvariantBroken(row.id() + " is open but not the last chunk of " + row.file());
     }
-    Position at = command.at();
+    Position at = end(command);
+    if (index.decidedLsn(row.id()) > 0) {
+      decidedLsns.delete(row.id());
+    }
     List<StoreId> valid =
         at.lsn() == 0
             ? List.of()
@@ -165,20 +190,22 @@ public final class Seals {
       namespace.put(file.withoutTail(sealed.predecessor()));
     } else {
       namespace.put(
-          file.sealed(sealed.start() + at.length(), modifiedAfter(command, file, nowMillis)));
+          file.sealed(sealed.start() + at.length(), modifiedAfter(command, at, file, nowMillis)));
       if (valid.size() < file.options().replication()) {
         chunks.markReplicationChanged();
       }
     }
     extents.sealed(
         sealed,
-        counters.supports(FeatureLevel.V4) ? modifiedAfter(command, file, nowMillis) : nowMillis);
+        counters.supports(FeatureLevel.V4)
+            ? modifiedAfter(command, at, file, nowMillis)
+            : nowMillis);
     return sealed;
   }
 
   /** A seal changes no byte, so it keeps the modification time that the open file showed. */
-  private long modifiedAfter(Command.Seal seal, FileRow file, long nowMillis) {
-    boolean empty = seal.at().length() == 0;
+  private long modifiedAfter(Command.Seal seal, Position at, FileRow file, long nowMillis) {
+    boolean empty = at.length() == 0;
     if (!counters.supports(FeatureLevel.V4)) {
       // Masters of version 0.1.0 may be applying the same entry.
       return empty && !file.edits().equals(FileEdits.NONE) ? file.modifiedMillis() : nowMillis;

@@ -19,6 +19,7 @@ import io.oncefs.protocol.TransactionChange.PrepareTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,13 @@ public final class TransactionOwners {
       row.status().parts().forEach(each -> check.accessAny(each.target(), Permission.WRITE));
     }
     return check.refusal();
+  }
+
+  /** Whether the user may commit a small transaction that appends to these files. */
+  boolean mayCommit(User user, TransactionStatus transaction, List<FileId> targets) {
+    AccessCheck check = new AccessCheck(rows, user);
+    targets.forEach(each -> check.accessAny(each, Permission.WRITE));
+    return check.refusal() == null && owns(user, transaction);
   }
 
   /** Returns the part of the refusal message that follows the user's name. */

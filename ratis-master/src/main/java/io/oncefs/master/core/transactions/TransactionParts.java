@@ -53,7 +53,7 @@ final class TransactionParts {
     for (NewPart each : added) {
       Refused refusal =
           targets.add(each.target())
-              ? unlessWritable(each.target())
+              ? unlessWritable(tree, each.target())
               : new Refused(Code.INVALID, each.target() + " is in the transaction already");
       if (refusal != null) {
         return refusal;
@@ -71,7 +71,7 @@ final class TransactionParts {
     return new Part(target.id(), "", staged, target.edits().truncations().count(), -1, 0);
   }
 
-  private @Nullable Refused unlessWritable(FileId id) {
+  static @Nullable Refused unlessWritable(FileTree tree, FileId id) {
     String path = tree.pathOf(id);
     if (path == null) {
       return new Refused(
@@ -96,7 +96,7 @@ final class TransactionParts {
   @Nullable Result vote(List<Part> parts, boolean linking) {
     List<ChunkId> open = new ArrayList<>();
     for (Part each : parts) {
-      Refused refusal = unlessWritable(each.target());
+      Refused refusal = unlessWritable(tree, each.target());
       if (refusal != null) {
         return refusal;
       }

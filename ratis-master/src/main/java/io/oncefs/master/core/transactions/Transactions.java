@@ -1,19 +1,26 @@
 package io.oncefs.master.core.transactions;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileOptionRules;
 import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.RoundMember;
+import io.oncefs.master.model.RoundVote;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.TransactionRow;
+import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply.Failed.Code;
@@ -21,16 +28,20 @@ import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
 import io.oncefs.protocol.security.User;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -46,14 +57,15 @@ import org.jspecify.annotations.Nullable;
  * OPEN      prepare, and every part votes yes             PREPARED
  * OPEN      its name begins again or commits a later one  FENCED
  * either    commit, and every part votes yes              COMMITTED
+ * OPEN      a round commits it, with parts in the tails   COMMITTED
  * either    abort                                         ABORTED
  * either    the deadline passes                           EXPIRED
  * decided   the retention passes                          (none)
  * </pre>
  *
- * <p>The entry that commits a transaction also appends all its parts. So there is no state in which
- * a transaction is committed but not applied, or visible in only some of its files. A refused step
- * leaves the transaction as it was.
+ * <p>The entry that commits a transaction also appends all its parts, or makes them final in the
+ * tails. So there is no state in which a transaction is committed but not applied, or visible in
+ * only some of its files. A refused step leaves the transaction as it was.
  */
 public final class Transactions {
 
@@ -67,6 +79,7 @@ public final class Transactions {
   private final TransactionTables tables;
   private final TransactionIndex index;
   private final TransactionParts parts;
+  private final Table<ChunkId, Long> decidedLsns;
   private final Consumer<LoggedDecision> onDecision;
 
   /**
@@ -79,6 +92,7 @@ public final class Transactions {
     this.tables = new TransactionTables(tables, counters);
     this.index = new TransactionIndex(tables::table);
     this.parts = new TransactionParts(namespace, context.extents(), context.snapshots());
+    this.decidedLsns = tables.table(ChunkTables.DECIDED_LSN);
     this.onDecision = onDecision;
   }
 
@@ -95,6 +109,8 @@ public final class Transactions {
               + "; got "
               + begin.sequence()
           : problemWithName(begin.name());
+    } else if (change instanceof CommitSmallTransaction commit) {
+      return problemWith(commit.parts());
     } else if (change instanceof AddTransactionParts add) {
       return add.parts().stream()
           .map(each -> FileOptionRules.problemWith(new FileOptions(1, 1, each.chunkBytes())))
@@ -105,6 +121,21 @@ public final class Transactions {
     return change instanceof PrepareTransaction prepare
         ? problemWithTimeout(prepare.timeoutMillis())
         : null;
+  }
+
+  private static @Nullable String problemWith(List<SmallPart> parts) {
+    Set<FileId> targets = new HashSet<>();
+    long bytes = 0;
+    for (SmallPart each : parts) {
+      bytes += each.bytes().length();
+      if (!targets.add(each.target())) {
+        return each.target() + " is in the transaction already";
+      } else if (each.bytes().length() > Limits.ROUND_BYTES_PER_FILE_MAX
+          || bytes > Limits.SMALL_TRANSACTION_BYTES_MAX) {
+        return "these parts are too large for a small transaction; stage them";
+      }
+    }
+    return null;
   }
 
   /** Returns the reason why a text cannot name a transaction; null if it can. */
@@ -302,6 +333,36 @@ public final class Transactions {
     return answer(decide(row, State.COMMITTED, linked, now), true);
   }
 
+  /**
+   * Commits all transactions of a round, or none if a tail was sealed or one of them cannot commit.
+   */
+  public Result commitRound(Command.CommitRound round, Stamp now) {
+    RowSource rows = namespace.tables()::table;
+    RoundCheck check = new RoundCheck(rows);
+    for (RoundVote each : round.votes()) {
+      if (rows.rows(ChunkTables.OPEN).get(each.chunk()) == null) {
+        return new Refused(Code.UNAVAILABLE, each.chunk() + " was sealed before the commit");
+      }
+    }
+    for (RoundMember each : round.members()) {
+      if (!check.admits(each, now.clusterTimeMillis())) {
+        return new Refused(
+            Code.UNAVAILABLE, "a transaction in the same round can no longer commit");
+      }
+    }
+    round.votes().forEach(each -> decidedLsns.put(each.chunk(), each.lsn()));
+    for (RoundMember each : round.members()) {
+      FileId unstaged = new FileId(each.transaction());
+      List<Part> placed =
+          each.parts().stream()
+              .map(part -> new Part(part.target(), "", unstaged, 0, part.offset(), part.length()))
+              .toList();
+      storeDecision(
+          Objects.requireNonNull(index.row(each.transaction())), State.COMMITTED, placed, now);
+    }
+    return new Result.Cleared(round.members().size());
+  }
+
   /** A commit must not overtake a prepared sequence, which could then never commit. */
   private static @Nullable Refused unlessInOrder(List<TransactionRow> earlier, Stamp now) {
     for (TransactionRow each : earlier) {
@@ -347,6 +408,11 @@ public final class Transactions {
 
   private TransactionRow decide(TransactionRow row, State outcome, List<Part> ended, Stamp now) {
     ended.forEach(each -> namespace.unstage(each.staged(), now.wallMillis()));
+    return storeDecision(row, outcome, ended, now);
+  }
+
+  private TransactionRow storeDecision(
+      TransactionRow row, State outcome, List<Part> ended, Stamp now) {
     long keptMillis =
         row.state() == State.PREPARED ? PREPARED_RETENTION_MILLIS : Limits.REQUEST_RETENTION_MILLIS;
     TransactionRow decided =

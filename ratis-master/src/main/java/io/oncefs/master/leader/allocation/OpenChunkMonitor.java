@@ -157,7 +157,8 @@ public final class OpenChunkMonitor {
         store -> registry.adminState(store).at(proposer.clusterTimeMillis()),
         chunk ->
             serversByCapacity.computeIfAbsent(
-                chunk.capacity(), bytes -> countServersWithSpace(trusted, bytes)));
+                chunk.capacity(), bytes -> countServersWithSpace(trusted, bytes)),
+        new ChunkIndex(rows)::mayHoldLostRounds);
   }
 
   private static int countServersWithSpace(List<Target> servers, long capacityBytes) {

@@ -69,19 +69,23 @@ final class ChangeEntries {
   }
 
   static Entries.UserChange write(Change change, User user) {
+    return write(user).setChange(NamespaceChangeCodec.encode(change)).build();
+  }
+
+  static Entries.UserChange.Builder write(User user) {
     return Entries.UserChange.newBuilder()
-        .setChange(NamespaceChangeCodec.encode(change))
         .setUser(user.name())
         .addAllGroups(user.groups())
         .setSuperuser(user.superuser())
-        .setByToken(user.byToken())
-        .build();
+        .setByToken(user.byToken());
   }
 
   static Command read(Entries.UserChange from) throws InvalidProtocolBufferException {
-    return new Command.Change(
-        NamespaceChangeCodec.decode(from.getChange()),
-        new User(from.getUser(), from.getGroupsList(), from.getSuperuser(), from.getByToken()));
+    return new Command.Change(NamespaceChangeCodec.decode(from.getChange()), readUser(from));
+  }
+
+  static User readUser(Entries.UserChange from) {
+    return new User(from.getUser(), from.getGroupsList(), from.getSuperuser(), from.getByToken());
   }
 
   static Command read(Entries.CreateFile from) {

@@ -1,6 +1,7 @@
 package io.oncefs.master.log.codec;
 
 import io.oncefs.common.Id128;
+import io.oncefs.common.Position;
 import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
@@ -50,7 +51,19 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
       seal.setPlanned(planned.id().value())
           .addAllPlannedReplicas(planned.replicas().stream().map(Part::write).toList());
     }
+    Position before = from.uncommitted().beforeUndecided();
+    if (before != null) {
+      seal.setBeforeUndecided(Part.write(before));
+    }
+    if (from.uncommitted().lostOffset() >= 0) {
+      seal.setLostOffset(from.uncommitted().lostOffset());
+    }
     return entry.setSeal(seal);
+  }
+
+  @Override
+  public Entries.Entry.Builder commitRound(Command.CommitRound from) {
+    return entry.setCommitRound(RoundCodec.write(from));
   }
 
   @Override

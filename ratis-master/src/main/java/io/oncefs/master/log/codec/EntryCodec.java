@@ -11,6 +11,7 @@ import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.UncommittedParts;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties.Retention;
@@ -85,6 +86,7 @@ public final class EntryCodec {
       case CONTINUE_SNAPSHOT -> new Command.ContinueSnapshot(entry.getContinueSnapshot().getRows());
       case EXPIRE_TRANSACTIONS ->
           new Command.ExpireTransactions(entry.getExpireTransactions().getRows());
+      case COMMIT_ROUND -> RoundCodec.read(entry.getCommitRound());
       case COMMAND_NOT_SET ->
           throw new InvariantBroken(
               "the Raft log contains an unknown command, written by a newer master: start this"
@@ -112,7 +114,10 @@ public final class EntryCodec {
             : new PlannedChunk(
                 new ChunkId(from.getPlanned()),
                 from.getPlannedReplicasList().stream().map(Part::readCandidate).toList()),
-        from.getAppendedMillis());
+        from.getAppendedMillis(),
+        new UncommittedParts(
+            from.hasBeforeUndecided() ? Part.read(from.getBeforeUndecided()) : null,
+            from.hasLostOffset() ? from.getLostOffset() : -1));
   }
 
   private static Command registerServer(Entries.RegisterServer from) {

@@ -1,0 +1,116 @@
+package io.oncefs.master.service;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.model.RoundVote;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.Destination;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.security.User;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits small transactions in rounds, as ops/docs/protocol.md describes. It admits the requests,
+ * starts the rounds, and tells the primaries of each commit. Confined to the master's event loop.
+ *
+ * <p>Nothing here has to survive a change of leader. A primary that hears of no decision asks for a
+ * seal, which finds the decision in the log.
+ */
+final class RoundCoordinator {
+  /** Limits the bytes of all unanswered requests. */
+  private static final long BYTES_MAX = 64L << 20;
+
+  /** What a request counts for, beyond its payload. */
+  private static final long REQUEST_BYTES = 4 << 10;
+
+  private static final long NOTIFY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final Round.Context context;
+  private final RoundQueue queue = new RoundQueue();
+  private long bytes;
+  private boolean startScheduled;
+
+  RoundCoordinator(Round.Context context) {
+    this.context = context;
+  }
+
+  /** Handles a valid request. */
+  void commit(CommitSmallTransaction request, @Nullable User user, Consumer<MasterReply> answer) {
+    long cost = REQUEST_BYTES + new SmallCommit(request, user, answer).bytes();
+    if (!context.proposer().isLeader()) {
+      answer.accept(context.replies().to(context.proposer().notLeading()));
+    } else if (request.parts().stream().anyMatch(each -> each.bytes().crc32c() != each.crc32c())) {
+      answer.accept(new Failed(Code.UNAVAILABLE, "a part was corrupted in transit; send it again"));
+    } else if (bytes + cost > BYTES_MAX) {
+      answer.accept(new Failed(Code.UNAVAILABLE, "too many transactions are waiting to commit"));
+    } else {
+      bytes += cost;
+      queue.add(
+          new SmallCommit(
+              request,
+              user,
+              reply -> {
+                bytes -= cost;
+                answer.accept(reply);
+              }));
+      scheduleStart();
+    }
+  }
+
+  /** Lets the requests that have already arrived join the same round. */
+  private void scheduleStart() {
+    if (!startScheduled) {
+      startScheduled = true;
+      context
+          .loop()
+          .execute(
+              () -> {
+                startScheduled = false;
+                startRounds();
+              });
+    }
+  }
+
+  /** Returns the chunks to which the new rounds have sent their parts. */
+  private Set<ChunkId> startRounds() {
+    Set<ChunkId> prepared = new HashSet<>();
+    for (List<SmallCommit> members : queue.takeRounds()) {
+      Round round =
+          new Round(
+              context,
+              members,
+              committed -> context.loop().execute(() -> onEnded(members, committed)));
+      round.start();
+      prepared.addAll(round.preparedChunks());
+    }
+    return prepared;
+  }
+
+  private void onEnded(List<SmallCommit> members, Map<RoundVote, Destination> committed) {
+    queue.release(members);
+    // A prepare also carries the last commit, so those primaries need no other message.
+    Set<ChunkId> prepared = startRounds();
+    committed.forEach(
+        (vote, primary) -> {
+          if (!prepared.contains(vote.chunk())) {
+            // If this is lost, the primary asks for a seal.
+            context
+                .calls()
+                .call(
+                    primary,
+                    new ChunkRequest.CommitParts(vote.chunk(), vote.lsn()),
+                    NOTIFY_TIMEOUT_NANOS,
+                    CallListener.of(reply -> {}, (failure, detail) -> {}));
+          }
+        });
+  }
+}

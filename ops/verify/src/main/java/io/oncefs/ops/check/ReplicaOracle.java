@@ -14,6 +14,7 @@ import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.TransactionBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class ReplicaOracle {
       history.batches.put(append.before().lsn(), append.batch());
       for (IdempotencyRecord each : append.batch().records()) {
         history.epochs.next(append.chunk(), each);
-        if (each.sequence() > 0) {
+        if (each.sequence() > 0 && !each.writer().equals(TransactionBatch.WRITER)) {
           locations
               .computeIfAbsent(
                   new AppendKey(file, each.writer(), each.sequence()), key -> new ArrayList<>())

@@ -6,6 +6,7 @@ import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.TransactionBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,6 +73,7 @@ final class WriterTableOracle {
     List<IdempotencyRecord> records = new ArrayList<>();
     for (ChunkDescription.Predecessor ancestor : ancestors) {
       histories.apply(ancestor.chunk()).batches.headMap(ancestor.sealedAt().lsn()).values().stream()
+          .filter(batch -> !TransactionBatch.matches(batch.records()))
           .flatMap(batch -> batch.records().stream())
           .forEach(records::add);
     }

@@ -43,6 +43,7 @@ final class Auditor extends BankActor {
               "of",
               acknowledged,
               "bytes");
+          bank.onSeen(account, length);
           onLength.accept(length);
         },
         failure -> next());

@@ -6,6 +6,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.RoundMember;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
@@ -18,6 +19,7 @@ import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +51,12 @@ public final class BankWorkload extends ActorWorkload {
   private final DecisionOracle oracle = new DecisionOracle(this);
   private final Set<Posting> committed = new HashSet<>();
 
+  /** The transfer of each transaction, by id. */
+  private final Map<Long, Posting> begun = new HashMap<>();
+
+  /** The greatest length of each account that a reader has seen. */
+  final long[] seenLengths = new long[ACCOUNTS];
+
   /** The offset of each posting in each account, once the run is over. */
   private final List<Map<Posting, Long>> offsets = new ArrayList<>();
 
@@ -64,11 +72,38 @@ public final class BankWorkload extends ActorWorkload {
 
   private void logged(Command command, Outcome outcome) {
     oracle.logged(command, outcome);
+    if (outcome.result() instanceof Result.Transaction step) {
+      begun.put(step.status().id(), transfer(step.status()));
+    }
     if (outcome.result() instanceof Result.Transaction step
         && !outcome.repeated()
         && step.changed()
         && step.status().state() == State.COMMITTED) {
       require(committed.add(transfer(step.status())), step.status(), "was committed twice");
+    } else if (command instanceof Command.CommitRound round) {
+      onRound(round, outcome.result() instanceof Result.Cleared);
+    } else if (command instanceof Command.Seal seal
+        && outcome.result() instanceof Result.Decided decided
+        && decided.first()
+        && seal.uncommitted().beforeUndecided() != null) {
+      saw(
+          seal.at().equals(decided.chunk().sealedAt())
+              ? CoverageProbe.ROUND_KEPT_BY_SEAL
+              : CoverageProbe.ROUND_CUT_BY_SEAL);
+    }
+  }
+
+  private void onRound(Command.CommitRound round, boolean isCommitted) {
+    if (!isCommitted) {
+      saw(CoverageProbe.ROUND_REFUSED);
+      return;
+    }
+    if (round.members().size() > 1) {
+      saw(CoverageProbe.ROUND_OF_SEVERAL);
+    }
+    for (RoundMember each : round.members()) {
+      Posting transfer = Objects.requireNonNull(begun.get(each.transaction()));
+      require(committed.add(transfer), transfer, "was committed twice");
     }
   }
 
@@ -93,6 +128,7 @@ public final class BankWorkload extends ActorWorkload {
   protected List<Actor> actors(SimClient client, int index) {
     return List.of(
         new Teller(this, client, index / 2),
+        new Teller(this, client, 2 + index),
         new Auditor(this, client),
         index == 0 ? new Depositor(this, client) : new Coordinator(this, client));
   }
@@ -184,6 +220,34 @@ public final class BankWorkload extends ActorWorkload {
         path(account),
         "at",
         offset);
+  }
+
+  /**
+   * Checks that a deposit lies behind every transfer of which a part was seen before it began.
+   *
+   * @param seen the value of {@link #seenLengths} when it began
+   */
+  void requireBehind(int account, long depositOffset, long[] seen) {
+    offsets(account)
+        .forEach(
+            (posting, offset) -> {
+              for (int other = 0; other < ACCOUNTS && offset > depositOffset; other++) {
+                require(
+                    offsets(other).getOrDefault(posting, Long.MAX_VALUE) >= seen[other],
+                    "a deposit at",
+                    depositOffset,
+                    "of",
+                    path(account),
+                    "has overtaken",
+                    posting,
+                    "after it was seen in",
+                    path(other));
+              }
+            });
+  }
+
+  void onSeen(int account, long length) {
+    seenLengths[account] = Math.max(seenLengths[account], length);
   }
 
   Posting freshDeposit() {

@@ -3,6 +3,7 @@ package io.oncefs.ops.sim.bank;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.RoundMember;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.Truncate;
@@ -48,6 +49,14 @@ final class DecisionOracle {
   }
 
   void logged(Command command, Outcome outcome) {
+    if (command instanceof Command.CommitRound round
+        && outcome.result() instanceof Result.Cleared) {
+      for (RoundMember each : round.members()) {
+        State first = decisions.putIfAbsent(each.transaction(), State.COMMITTED);
+        bank.require(first == null, each, "was decided before as", first);
+        journalHasBytes |= each.parts().size() > 2;
+      }
+    }
     if (!(command instanceof Command.Change logged) || outcome.repeated()) {
       return;
     }

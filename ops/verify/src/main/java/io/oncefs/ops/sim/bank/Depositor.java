@@ -27,11 +27,25 @@ final class Depositor extends BankActor {
       next();
       return;
     }
+    // Looks at another account first, in which a transfer may have just become visible.
+    int other = (account + 1) % BankWorkload.ACCOUNTS;
+    then(
+        session().length(bank.accounts.get(other)),
+        length -> {
+          bank.onSeen(other, length);
+          append(account, appender, left);
+        },
+        failure -> append(account, appender, left));
+  }
+
+  private void append(int account, AppendSession appender, int left) {
     Posting deposit = bank.freshDeposit();
+    long[] seen = bank.seenLengths.clone();
     then(
         appender.append(0, Slice.of(deposit.bytes()), ChunkRequest.AppendRecord.ANY_LENGTH),
         done -> {
           bank.atEnd(() -> bank.requireAt(account, deposit, done.offset()));
+          bank.atEnd(() -> bank.requireBehind(account, done.offset(), seen));
           pause(() -> deposit(account, appender, left - 1));
         },
         failure -> deposit(account, appender, 0));

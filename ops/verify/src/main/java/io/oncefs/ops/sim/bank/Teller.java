@@ -12,9 +12,11 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
 import java.util.ArrayList;
@@ -92,7 +94,7 @@ final class Teller extends BankActor {
     List<FileId> targets = new ArrayList<>();
     transfer.accounts().forEach(each -> targets.add(bank.accounts.get(each)));
     if (random.nextInt(3) > 0) {
-      addParts(id, transfer, targets);
+      write(id, transfer, targets);
       return;
     }
     then(
@@ -104,9 +106,45 @@ final class Teller extends BankActor {
                 MasterReply.Status.class),
         journal -> {
           targets.add(journal.status().file());
-          addParts(id, transfer, targets);
+          write(id, transfer, targets);
         },
         failure -> next());
+  }
+
+  /** Most transfers are sent with their commit, and staged only if the masters ask for it. */
+  private void write(long id, Posting transfer, List<FileId> targets) {
+    if (random.nextInt(3) == 0) {
+      addParts(id, transfer, targets);
+      return;
+    }
+    Slice bytes = Slice.of(transfer.bytes());
+    List<SmallPart> parts =
+        targets.stream().map(each -> new SmallPart(each, bytes, bytes.crc32c())).toList();
+    then(
+        session()
+            .change(
+                request -> new CommitSmallTransaction(request, id, parts),
+                MasterReply.Transaction.class),
+        reply -> {
+          bank.onReported(reply.status());
+          if (reply.status().state() == State.COMMITTED
+              && !bank.isOver()
+              && random.nextInt(4) > 0) {
+            // Goes on without a pause, so that rounds follow each other and have several members.
+            sequence = Math.max(sequence, transfer.sequence() + 1);
+            act();
+          } else {
+            unlessDropped(() -> ended(reply.status()));
+          }
+        },
+        failure -> {
+          if (failure.kind() == Failure.Kind.PRECONDITION_FAILED) {
+            hit(CoverageProbe.TRANSFER_STAGED_INSTEAD);
+            addParts(id, transfer, targets);
+          } else {
+            next();
+          }
+        });
   }
 
   private void addParts(long id, Posting transfer, List<FileId> targets) {

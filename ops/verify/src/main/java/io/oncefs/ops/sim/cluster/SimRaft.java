@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +143,8 @@ public final class SimRaft {
       if (entry.command() instanceof Command.Seal seal
           && decoded.result() instanceof Result.Decided decided
           && decided.first()) {
-        oracle.logged(seal.chunk(), seal.at(), seal.valid());
+        oracle.logged(
+            seal.chunk(), Objects.requireNonNull(decided.chunk().sealedAt()), seal.valid());
       }
       observer.accept(entry.command(), decoded);
     }

@@ -111,6 +111,11 @@ public enum CoverageProbe {
   TRANSFER_INCOMPLETE("a commit was refused because a part was incomplete"),
   TRANSFER_OVERTAKEN("a commit was refused because a file was deleted, finished or truncated"),
   TRANSFER_OUT_OF_ORDER("a commit was refused because an earlier sequence was prepared"),
+  TRANSFER_STAGED_INSTEAD("a small transaction had to be staged"),
+  ROUND_OF_SEVERAL("one round committed several transactions"),
+  ROUND_REFUSED("the commit of a round was refused"),
+  ROUND_KEPT_BY_SEAL("a seal kept an undecided batch, because its commit was logged"),
+  ROUND_CUT_BY_SEAL("a seal cut an undecided batch"),
   ABORT_TOO_LATE("an abort found its transaction committed");
 
   private final String description;

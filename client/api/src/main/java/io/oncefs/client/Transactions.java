@@ -166,12 +166,14 @@ public final class Transactions {
     return sendCommit(id, request -> new CommitTransaction(request, id, lengths));
   }
 
-  /** Commits parts that were not staged. Returns null if the masters need them staged. */
+  /** Commits parts that were not staged. Returns null if the masters refuse that. */
   MasterReply.@Nullable Transaction commitSmall(long id, List<SmallPart> parts)
       throws OnceFsException {
     try {
       return sendCommit(id, request -> new CommitSmallTransaction(request, id, parts));
-    } catch (PreconditionFailed | UpgradeRequired mustStage) {
+    } catch (PreconditionFailed | UpgradeRequired | PermissionDenied | NotFound refused) {
+      // Staging meets the same refusal, and then finds out whether an earlier attempt has
+      // committed.
       return null;
     }
   }

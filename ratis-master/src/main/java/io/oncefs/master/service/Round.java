@@ -81,11 +81,18 @@ final class Round {
 
   /** Returns the answer to a transaction that cannot take part, or null if it can. */
   private @Nullable MasterReply refusal(RoundCheck check, SmallCommit commit) {
-    if (check.admits(commit.member(part -> -1), context.proposer().clusterTimeMillis())) {
-      return null;
+    RoundMember member = commit.member(part -> -1);
+    if (check.admits(member, context.proposer().clusterTimeMillis())) {
+      return commit.isIntact()
+          ? null
+          : new Failed(Code.UNAVAILABLE, "a part was corrupted in transit; send it again");
     }
     TransactionStatus decided = check.decision(commit.transaction(), commit.user());
-    return decided == null ? SmallCommit.MUST_STAGE : new MasterReply.Transaction(decided, false);
+    if (decided != null) {
+      return new MasterReply.Transaction(decided, false);
+    }
+    Result.Refused denied = check.denial(member);
+    return denied == null ? SmallCommit.MUST_STAGE : ReplyFactory.failed(denied);
   }
 
   private void prepare() {

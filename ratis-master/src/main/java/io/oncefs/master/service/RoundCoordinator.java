@@ -48,8 +48,6 @@ final class RoundCoordinator {
     long cost = REQUEST_BYTES + new SmallCommit(request, user, answer).bytes();
     if (!context.proposer().isLeader()) {
       answer.accept(context.replies().to(context.proposer().notLeading()));
-    } else if (request.parts().stream().anyMatch(each -> each.bytes().crc32c() != each.crc32c())) {
-      answer.accept(new Failed(Code.UNAVAILABLE, "a part was corrupted in transit; send it again"));
     } else if (bytes + cost > BYTES_MAX) {
       answer.accept(new Failed(Code.UNAVAILABLE, "too many transactions are waiting to commit"));
     } else {

@@ -31,6 +31,10 @@ record SmallCommit(
     return request.parts().stream().filter(each -> each.bytes().length() > 0).toList();
   }
 
+  boolean isIntact() {
+    return request.parts().stream().allMatch(each -> each.bytes().crc32c() == each.crc32c());
+  }
+
   long bytes() {
     return request.parts().stream().mapToLong(each -> each.bytes().length()).sum();
   }

@@ -7,6 +7,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.RoundMember;
 import io.oncefs.master.model.TransactionRow;
 import io.oncefs.protocol.FeatureLevel;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a small transaction can be committed in the tails of its targets. The leader asks
  * before the transaction joins a round, and every master asks again when it applies the commit.
  *
- * <p>It gives no reason. A transaction that fails here is staged, and is then either committed or
- * refused with the exact cause.
+ * <p>A transaction that fails here is staged, and is then either committed or refused with the
+ * exact cause.
  */
 public final class RoundCheck {
   private final RowSource rows;
@@ -45,7 +46,7 @@ public final class RoundCheck {
         && row != null
         && isNext(row, clusterTimeMillis)
         && areWritable(member.parts())
-        && isPermitted(member, row);
+        && denial(member) == null;
   }
 
   /** Whether it is open, has staged nothing, and follows no undecided sequence of its name. */
@@ -71,11 +72,14 @@ public final class RoundCheck {
     return new PropertyIndex(rows).refusal(charges) == null;
   }
 
-  private boolean isPermitted(RoundMember member, TransactionRow row) {
+  /** Returns the reason why its user may not commit a known transaction; otherwise null. */
+  public @Nullable Refused denial(RoundMember member) {
     User user = member.user();
-    return user == null
-        || new TransactionOwners(rows)
-            .mayCommit(
+    TransactionRow row = user == null ? null : index.row(member.transaction());
+    return user == null || row == null
+        ? null
+        : new TransactionOwners(rows)
+            .refusalToCommit(
                 user,
                 row.status(),
                 member.parts().stream().map(RoundMember.Range::target).toList());

@@ -81,11 +81,16 @@ public final class TransactionOwners {
     return check.refusal();
   }
 
-  /** Whether the user may commit a small transaction that appends to these files. */
-  boolean mayCommit(User user, TransactionStatus transaction, List<FileId> targets) {
+  /**
+   * Returns the reason why the user may not commit a small transaction to these files; null if it
+   * may.
+   */
+  @Nullable Refused refusalToCommit(
+      User user, TransactionStatus transaction, List<FileId> targets) {
     AccessCheck check = new AccessCheck(rows, user);
+    check.require(owns(user, transaction), "does not own transaction " + transaction.id());
     targets.forEach(each -> check.accessAny(each, Permission.WRITE));
-    return check.refusal() == null && owns(user, transaction);
+    return check.refusal();
   }
 
   /** Returns the part of the refusal message that follows the user's name. */

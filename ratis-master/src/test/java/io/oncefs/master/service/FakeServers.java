@@ -200,6 +200,9 @@ public final class FakeServers implements ChunkCalls {
     } else if (request instanceof ChunkRequest.Sealed && refusingSeals.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.UNAVAILABLE, 0, "starting");
     }
+    if (request instanceof ChunkRequest.FindRecords) {
+      reply = new ChunkReply.FoundRecords(List.of(), true, false, 0);
+    }
     if (request instanceof ChunkRequest.Verify && busy.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.UNAVAILABLE, 0, "stopping");
     } else if (request instanceof ChunkRequest.Verify && damaged.contains(store)) {

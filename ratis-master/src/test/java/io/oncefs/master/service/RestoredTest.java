@@ -147,10 +147,7 @@ class RestoredTest {
     assertEquals(List.of(), orders(store(spare)).drops());
   }
 
-  /**
-   * The tables show the planned tail's predecessor as open, so nothing else would stop the tail's
-   * writers.
-   */
+  /** The tables have no row of the planned tail, so no seal would stop its writers. */
   @Test
   void fencesATailThatWasOnlyPlannedInTheBackup() {
     cluster.advance(3_000);
@@ -166,7 +163,8 @@ class RestoredTest {
     cluster.servers.holdOpen(store(spare), full, 7);
     cluster.advance(3_000);
     assertEquals(1, fences(cluster, planned));
-    assertEquals(0, fences(cluster, full), "it is the tail of its file");
+    assertFalse(
+        read(rows -> new ChunkIndex(rows).existing(full)).isOpen(), "a restored tail is sealed");
   }
 
   @Test

@@ -27,6 +27,9 @@ final class BankAuditor implements Client {
   /** The last sequence that was read, by file and teller. */
   private final long[][] seen;
 
+  /** How much of each file was read. */
+  private final long[] positions = new long[BankTeller.FILES.size()];
+
   private volatile long progressNanos;
   private volatile boolean done;
 
@@ -54,6 +57,7 @@ final class BankAuditor implements Client {
         if (last) {
           // The last pass reads both files from the start, to detect later damage to old records.
           Arrays.stream(seen).forEach(each -> Arrays.fill(each, 0));
+          Arrays.fill(positions, 0);
         }
         audit(fs, 0);
         audit(fs, 1);
@@ -72,7 +76,7 @@ final class BankAuditor implements Client {
     long[] required = new long[tellers.size()];
     Arrays.setAll(required, i -> Math.max(tellers.get(i).acknowledged(), seen[1 - file][i]));
     try (ReadChannel channel = fs.channel(path)) {
-      long position = Arrays.stream(seen[file]).sum() * BankTeller.RECORD_BYTES;
+      long position = positions[file];
       ByteBuffer unread = ByteBuffer.allocate(Math.toIntExact(channel.size() - position));
       while (unread.hasRemaining()) {
         channel.read(unread, position + unread.position());
@@ -80,6 +84,10 @@ final class BankAuditor implements Client {
       for (unread.flip(); unread.hasRemaining(); ) {
         int teller = Math.toIntExact(unread.getLong());
         long sequence = unread.getLong();
+        positions[file] += BankTeller.RECORD_BYTES;
+        if (teller == BankTeller.FILLER) {
+          continue;
+        }
         if (sequence != seen[file][teller] + 1) {
           throw new IllegalStateException(
               path + " has transfer " + sequence + " after " + seen[file][teller]);

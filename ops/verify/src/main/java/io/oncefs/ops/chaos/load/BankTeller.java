@@ -6,15 +6,18 @@ import io.oncefs.client.OutcomeUnknown;
 import io.oncefs.client.Transaction;
 import io.oncefs.client.TransactionAborted;
 import io.oncefs.client.Unavailable;
+import io.oncefs.common.Limits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /**
  * Makes numbered transfers, each a transaction with a debit in one file and a credit in another.
- * Now and then it dies between two steps, and its next life runs the same sequence again. {@link
+ * Some are large or prepared, and some meet an ordinary append or an edit that seals the file. Now
+ * and then it dies between two steps, and its next life runs the same sequence again. {@link
  * BankAuditor} checks the files.
  */
 final class BankTeller implements Client {
@@ -23,6 +26,12 @@ final class BankTeller implements Client {
 
   /** A record is the number of the teller and the sequence of the transfer. */
   static final int RECORD_BYTES = 2 * Long.BYTES;
+
+  /** Stands in place of the teller in a record that is not a transfer. */
+  static final long FILLER = -1;
+
+  /** More than a small transaction may append to one file. */
+  private static final int LARGE_BYTES = Limits.ROUND_BYTES_PER_FILE_MAX + RECORD_BYTES;
 
   private static final Duration INTERVAL = Duration.ofMillis(300);
 
@@ -80,10 +89,17 @@ final class BankTeller implements Client {
       }
       txn.append(each, record);
     }
+    String file = FILES.get(random.nextInt(FILES.size()));
+    switch (random.nextInt(40)) {
+      case 0 -> txn.append(file, filler(LARGE_BYTES));
+      case 1 -> fs.setModifiedTime(file, 1);
+      case 2, 3, 4, 5, 6, 7, 8, 9 -> fs.append(file, filler(RECORD_BYTES));
+      default -> {}
+    }
     if (dies()) {
       return false;
     }
-    if (random.nextBoolean()) {
+    if (random.nextInt(4) == 0) {
       txn.prepare();
       if (dies()) {
         return false;
@@ -91,6 +107,12 @@ final class BankTeller implements Client {
     }
     txn.commit();
     return !dies();
+  }
+
+  private static byte[] filler(int length) {
+    byte[] bytes = new byte[length];
+    Arrays.fill(bytes, (byte) FILLER);
+    return bytes;
   }
 
   private boolean dies() {

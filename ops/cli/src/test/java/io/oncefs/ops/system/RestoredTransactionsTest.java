@@ -1,0 +1,103 @@
+package io.oncefs.ops.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.oncefs.client.FileSettings;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.Transaction;
+import io.oncefs.ops.cli.CommandResult;
+import io.oncefs.ops.cluster.Ports;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a metadata restore also rolls back the small transactions in open chunks. */
+@Tag("long")
+class RestoredTransactionsTest {
+  @TempDir private Path directory;
+
+  private String home() {
+    return directory.resolve("home").toString();
+  }
+
+  @AfterEach
+  void stop() {
+    CommandResult.run("stop", "--dir", home());
+  }
+
+  @Test
+  void aProducerThatRewindsToItsLastSequenceDoublesNothing() throws Exception {
+    Ports ports = new Ports();
+    int port = ports.freeRange(3);
+    String master = "127.0.0.1:" + port;
+    String data = Path.of(home(), "master-" + port).toString();
+    Path backups = directory.resolve("backups");
+    ok("bootstrap-quorum", "--cluster", "t", "--dir", home(), master);
+    ok("add-chunkserver", "--dir", home(), "--port", Integer.toString(ports.freeRange(3)));
+    try (OnceFs fs = OnceFs.connect(master)) {
+      for (String each : List.of("/open", "/sealed", "/untouched")) {
+        fs.create(each, new FileSettings(1, 1, 0));
+      }
+      fs.append("/untouched", "1".getBytes(UTF_8));
+      produce(fs, 3);
+      ok("metadata", "backup", "--dir", data, "--to", backups.toString());
+      produce(fs, 6);
+      fs.append("/untouched", "2".getBytes(UTF_8));
+      fs.setModifiedTime("/sealed", 1);
+    }
+    ok("stop", "--dir", home(), "master-" + port);
+    Files.move(Path.of(data), directory.resolve("lost"));
+    try (Stream<Path> backup = Files.list(backups)) {
+      ok(
+          "metadata",
+          "restore",
+          "--yes",
+          "--dir",
+          data,
+          "--from",
+          backup.findFirst().orElseThrow().toString());
+    }
+
+    try (OnceFs fs = OnceFs.connect(master)) {
+      assertEquals(3, fs.transactions().lastSequence("producer"));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> fs.length("/open") == 3 && fs.length("/sealed") == 3);
+      produce(fs, 8);
+      assertEquals(
+          List.of("12345678", "12345678", "12"),
+          List.of(text(fs, "/open"), text(fs, "/sealed"), text(fs, "/untouched")));
+    }
+  }
+
+  private static void produce(OnceFs fs, long through) throws IOException {
+    for (long next = fs.transactions().lastSequence("producer") + 1; next <= through; next++) {
+      try (Transaction txn = fs.transaction("producer", next)) {
+        txn.append("/open", Long.toString(next).getBytes(UTF_8));
+        txn.append("/sealed", Long.toString(next).getBytes(UTF_8));
+        txn.commit();
+      }
+    }
+  }
+
+  private static String text(OnceFs fs, String path) throws IOException {
+    try (InputStream in = fs.open(path)) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+
+  private static void ok(String... arguments) {
+    CommandResult result = CommandResult.run(arguments);
+    assertEquals(0, result.exit(), result.toString());
+  }
+}

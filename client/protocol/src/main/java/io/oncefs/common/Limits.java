@@ -23,6 +23,10 @@ public final class Limits {
 
   public static final long CHUNK_BYTES_MIN = 64 << 10;
   public static final long CHUNK_BYTES_MAX = 1L << 30;
+
+  /** A chunk may grow to this multiple of its capacity, which outlasts an election. */
+  public static final int CHUNK_OVERFLOW_FACTOR = 4;
+
   public static final int REPLICATION_MAX = 7;
 
   /** Bytes of one message on the wire. */

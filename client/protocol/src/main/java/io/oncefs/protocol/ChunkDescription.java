@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param replicas its replicas, of which the first is the primary
  * @param predecessor the chunk whose writer table batch 0 inherits; null for the first chunk of a
  *     file
+ * @param recordBytesMax the size of the largest record that the file accepts, if a quota has made
+ *     the capacity smaller than that; otherwise 0. Only the primary needs it, and it is not stored.
  */
 public record ChunkDescription(
     ChunkId chunk,
@@ -23,10 +25,24 @@ public record ChunkDescription(
     long start,
     long capacity,
     List<ReplicaLocation> replicas,
-    @Nullable Predecessor predecessor) {
+    @Nullable Predecessor predecessor,
+    int recordBytesMax) {
 
   public ChunkDescription {
     replicas = List.copyOf(replicas);
+  }
+
+  /**
+   * Describes a chunk whose capacity does not limit the size of a record more than its file does.
+   */
+  public ChunkDescription(
+      ChunkId chunk,
+      FileId file,
+      long start,
+      long capacity,
+      List<ReplicaLocation> replicas,
+      @Nullable Predecessor predecessor) {
+    this(chunk, file, start, capacity, replicas, predecessor, 0);
   }
 
   public ReplicaLocation primary() {

@@ -203,8 +203,14 @@ public sealed interface MasterRequest {
    * @param at must include batch 0, without which the chunk has not started
    * @param bytesPerSecond how fast the chunk was filled, which affects the placement of the next
    *     one; 0 if unknown
+   * @param recordBytes the size of a waiting record that did not fit into the chunk; 0 if there is
+   *     none
    */
-  record CleanSeal(Position at, long bytesPerSecond) {
+  record CleanSeal(Position at, long bytesPerSecond, int recordBytes) {
+    public CleanSeal(Position at, long bytesPerSecond) {
+      this(at, bytesPerSecond, 0);
+    }
+
     public CleanSeal {
       argument(
           at.lsn() >= 1 && at.length() <= Limits.CHUNK_BYTES_MAX, "invalid chunk position %s", at);

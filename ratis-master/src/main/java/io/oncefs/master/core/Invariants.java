@@ -129,6 +129,7 @@ public final class Invariants {
         }
         checkExtents(file, rows.rows(NamespaceTables.DETACHED).get(file.id()) != null);
         checkUsage(file);
+        checkTailCharge(file);
       }
     }
   }
@@ -223,6 +224,14 @@ public final class Invariants {
           chunk,
           " is in no file but was not freed");
     }
+  }
+
+  private void checkTailCharge(FileRow file) {
+    ChunkId tail = file.tail();
+    require(
+        tail == null || chunks.existing(tail).capacity() == file.tailBytes(),
+        file,
+        " is not charged the capacity of its tail");
   }
 
   /** Checks that a directory's usage is the sum of the entries that it includes. */

@@ -219,6 +219,9 @@ public final class Leader implements SealContext {
       @Nullable CleanSeal clean,
       boolean wantTail,
       Consumer<SealOutcome> answer) {
+    if (clean != null && row.isOpen()) {
+      allocator.expectRecord(row.file(), clean.recordBytes());
+    }
     sealer.seal(row, reason, clean, wantTail, answer);
   }
 

@@ -48,11 +48,18 @@ public sealed interface Command {
    *
    * @param candidates in order of preference; the first ones whose registration is unchanged are
    *     used
+   * @param recordBytes the size of a record that the tail must be able to hold; 0 if none is known,
+   *     and below feature level 4
    */
-  record OpenTail(FileId file, @Nullable ChunkId predecessor, List<Candidate> candidates)
+  record OpenTail(
+      FileId file, @Nullable ChunkId predecessor, List<Candidate> candidates, int recordBytes)
       implements Command {
     public OpenTail {
       candidates = List.copyOf(candidates);
+    }
+
+    public OpenTail(FileId file, @Nullable ChunkId predecessor, List<Candidate> candidates) {
+      this(file, predecessor, candidates, 0);
     }
 
     @Override

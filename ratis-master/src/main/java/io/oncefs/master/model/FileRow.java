@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param sealedLength the length without the open tail
  * @param chunks the number of extents, including an open tail
  * @param lastChunk the last chunk that was appended to; null if there is none
- * @param openTail whether {@code lastChunk} is open
+ * @param tailBytes the capacity of {@code lastChunk} if it is open; otherwise 0
  * @param below an upper bound on the paths below a directory
  */
 public record FileRow(
@@ -29,7 +29,7 @@ public record FileRow(
     long sealedLength,
     long chunks,
     @Nullable ChunkId lastChunk,
-    boolean openTail,
+    long tailBytes,
     MaxSubtreePath below,
     FileEdits edits) {
   /** The id of the root directory, which always exists. */
@@ -54,7 +54,7 @@ public record FileRow(
         0,
         0,
         null,
-        false,
+        0,
         MaxSubtreePath.NONE,
         FileEdits.NONE);
   }
@@ -71,7 +71,7 @@ public record FileRow(
         sealedLength,
         chunks,
         lastChunk,
-        openTail,
+        tailBytes,
         below,
         edits);
   }
@@ -88,7 +88,7 @@ public record FileRow(
         sealedLength,
         chunks,
         lastChunk,
-        openTail,
+        tailBytes,
         below,
         edits);
   }
@@ -105,13 +105,13 @@ public record FileRow(
         sealedLength,
         chunks,
         lastChunk,
-        openTail,
+        tailBytes,
         newBelow,
         edits);
   }
 
   /** Returns this row with a new open tail. */
-  public FileRow extended(ChunkId tail) {
+  public FileRow extended(ChunkId tail, long capacity) {
     return new FileRow(
         id,
         parent,
@@ -123,7 +123,7 @@ public record FileRow(
         sealedLength,
         chunks + 1,
         tail,
-        true,
+        capacity,
         below,
         edits);
   }
@@ -141,7 +141,7 @@ public record FileRow(
         length,
         chunks,
         lastChunk,
-        false,
+        0,
         below,
         edits);
   }
@@ -159,7 +159,7 @@ public record FileRow(
         sealedLength,
         chunks - 1,
         newLast,
-        false,
+        0,
         below,
         edits);
   }
@@ -179,7 +179,7 @@ public record FileRow(
         length,
         count,
         lastChunk,
-        openTail,
+        tailBytes,
         below,
         edits);
   }
@@ -196,7 +196,7 @@ public record FileRow(
         sealedLength,
         chunks,
         lastChunk,
-        openTail,
+        tailBytes,
         below,
         newEdits);
   }
@@ -213,14 +213,19 @@ public record FileRow(
         sealedLength,
         chunks,
         lastChunk,
-        openTail,
+        tailBytes,
         below,
         edits);
   }
 
+  /** Whether {@code lastChunk} is open. */
+  public boolean openTail() {
+    return tailBytes > 0;
+  }
+
   /** Returns the open tail, or null if there is none. */
   public @Nullable ChunkId tail() {
-    return openTail ? lastChunk : null;
+    return openTail() ? lastChunk : null;
   }
 
   /**
@@ -228,7 +233,7 @@ public record FileRow(
    * tail.
    */
   public long chargedBytes() {
-    return sealedLength - edits.firstOffset() + (openTail ? options.chunkBytes() : 0);
+    return sealedLength - edits.firstOffset() + tailBytes;
   }
 
   public boolean isInSnapshot() {

@@ -8,8 +8,6 @@ import io.oncefs.protocol.ChunkDescription;
  * open the next one. So it keeps growing until a leader answers, up to a hard limit.
  */
 public final class ChunkCapacity {
-  /** A chunk may grow to this multiple of its capacity, which outlasts an election. */
-  private static final long OVERFLOW_FACTOR = 4;
 
   private static final int RECORDS_SOFT_LIMIT = Limits.CHUNK_RECORDS_MAX / 16 * 15;
 
@@ -24,7 +22,8 @@ public final class ChunkCapacity {
 
   /** Whether this size exceeds the hard limit. */
   public static boolean exceedsHardLimit(ChunkDescription chunk, long bytes, long records) {
-    long bytesMax = Math.min(Limits.CHUNK_BYTES_MAX, OVERFLOW_FACTOR * chunk.capacity());
+    long bytesMax =
+        Math.min(Limits.CHUNK_BYTES_MAX, Limits.CHUNK_OVERFLOW_FACTOR * chunk.capacity());
     return bytes > bytesMax || records > Limits.CHUNK_RECORDS_MAX;
   }
 }

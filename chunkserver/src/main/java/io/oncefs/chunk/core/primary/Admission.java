@@ -33,6 +33,7 @@ final class Admission {
   private final WriterState writers;
   private final Pipeline pipeline;
   private final CoreMeter meter;
+  private int waitingRecordBytes;
 
   Admission(ChunkDescription chunk, WriterState writers, Pipeline pipeline, CoreMeter meter) {
     this.chunk = chunk;
@@ -65,6 +66,11 @@ final class Admission {
     }
     return AdmissionResult.after(
         dependsOnLsn(request.writer()), new ChunkReply.Appended(outcomes, null));
+  }
+
+  /** Returns the size of the record for which the chunk had no room, or 0 if there was none. */
+  int waitingRecordBytes() {
+    return waitingRecordBytes;
   }
 
   private AdmissionResult refuseRest(
@@ -115,7 +121,8 @@ final class Admission {
     if (previous != last) {
       return outOfSequence(request.writer(), previous, last);
     }
-    int largest = (int) Math.min(Limits.RECORD_BYTES_MAX, chunk.capacity());
+    int largest =
+        (int) Math.min(Limits.RECORD_BYTES_MAX, Math.max(chunk.capacity(), chunk.recordBytesMax()));
     if (record.bytes().length() > largest) {
       return new Refused(Code.TOO_LARGE, largest, "a record has at most " + largest + " bytes");
     }
@@ -123,6 +130,7 @@ final class Admission {
       return Refusals.tooManyWriters();
     }
     if (isFull(record.bytes().length())) {
+      waitingRecordBytes = record.bytes().length();
       return Refusals.notTail(chunk.chunk());
     }
     outcomes.add(admit(request, previous, record, now));

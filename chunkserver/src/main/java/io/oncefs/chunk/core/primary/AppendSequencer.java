@@ -66,6 +66,11 @@ final class AppendSequencer {
         : null;
   }
 
+  /** See {@link Admission#waitingRecordBytes}. */
+  int waitingRecordBytes() {
+    return admission.waitingRecordBytes();
+  }
+
   long memoryBytes() {
     return writers.memoryBytes();
   }

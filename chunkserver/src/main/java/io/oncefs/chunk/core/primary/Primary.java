@@ -370,7 +370,11 @@ public final class Primary {
         at);
     stopSending(Phase.SEALING);
     double seconds = Math.max(1, now - createdNanos) / 1e9;
-    CleanSeal clean = new CleanSeal(at, Math.max(1, (long) (at.length() / seconds)));
+    CleanSeal clean =
+        new CleanSeal(
+            at,
+            Math.max(1, (long) (at.length() / seconds)),
+            sequencer == null ? 0 : sequencer.waitingRecordBytes());
     boolean wanted = successorWanted || !held.isEmpty();
     SealChunk seal = new SealChunk(chunk.chunk(), SealReason.CHUNK_FULL, clean, wanted);
     localReplica.fenceThen(new Effect.AskMaster(MasterQuery.SEAL, seal), effects);

@@ -307,7 +307,10 @@ public final class MasterRequestCodec {
             .setWantTail(seal.wantTail());
     CleanSeal clean = seal.clean();
     if (clean != null) {
-      message.setCleanAt(ValueCodec.write(clean.at())).setBytesPerSecond(clean.bytesPerSecond());
+      message
+          .setCleanAt(ValueCodec.write(clean.at()))
+          .setBytesPerSecond(clean.bytesPerSecond())
+          .setRecordBytes(clean.recordBytes());
     }
     return message.build();
   }
@@ -319,7 +322,9 @@ public final class MasterRequestCodec {
         seal.hasCleanAt()
             ? new CleanSeal(
                 ValueCodec.readPosition("seal_chunk.clean_at", true, seal.getCleanAt()),
-                FieldChecks.notNegative("seal_chunk.bytes_per_second", seal.getBytesPerSecond()))
+                FieldChecks.notNegative("seal_chunk.bytes_per_second", seal.getBytesPerSecond()),
+                FieldChecks.within(
+                    0, Limits.RECORD_BYTES_MAX, "seal_chunk.record_bytes", seal.getRecordBytes()))
             : null,
         seal.getWantTail());
   }

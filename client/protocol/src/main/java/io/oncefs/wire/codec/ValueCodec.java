@@ -67,7 +67,8 @@ final class ValueCodec {
             .setChunk(chunk.chunk().value())
             .setFile(chunk.file().value())
             .setStart(chunk.start())
-            .setCapacity(chunk.capacity());
+            .setCapacity(chunk.capacity())
+            .setRecordBytesMax(chunk.recordBytesMax());
     chunk.replicas().forEach(replica -> message.addReplicas(write(replica)));
     Predecessor predecessor = chunk.predecessor();
     if (predecessor != null) {
@@ -90,7 +91,9 @@ final class ValueCodec {
         FieldChecks.within(0, Limits.CHUNK_BYTES_MAX, "chunk.capacity", chunk.getCapacity()),
         FieldChecks.list(
             replicasMin, REPLICAS_MAX, "chunk.replicas", chunk.getReplicasList(), ValueCodec::read),
-        chunk.hasPredecessor() ? read(chunk.getPredecessor()) : null);
+        chunk.hasPredecessor() ? read(chunk.getPredecessor()) : null,
+        FieldChecks.within(
+            0, Limits.RECORD_BYTES_MAX, "chunk.record_bytes_max", chunk.getRecordBytesMax()));
   }
 
   private static PredecessorProto write(Predecessor predecessor) {

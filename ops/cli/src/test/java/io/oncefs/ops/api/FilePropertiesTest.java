@@ -31,6 +31,7 @@ import io.oncefs.client.QuotaInfo;
 import io.oncefs.client.ReadChannel;
 import io.oncefs.client.Retention;
 import io.oncefs.client.RetentionInfo;
+import io.oncefs.client.Transaction;
 import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.protocol.ChunkInfo;
 import java.io.ByteArrayInputStream;
@@ -212,6 +213,55 @@ class FilePropertiesTest {
     fs.finish("/bytes/a");
     assertEquals(10, fs.quota("/bytes").orElseThrow().bytes());
     assertEquals(0, fs.append("/bytes/b", utf8("fits")).offset());
+  }
+
+  @Test
+  void tinyFilesFitIntoASmallQuota() throws Exception {
+    fs.mkdirs("/tiny");
+    fs.setQuota("/tiny", QuotaInfo.UNLIMITED, 1_000_000);
+    fs.append("/tiny/appended", utf8("abc"));
+    fs.newFile("/tiny/put").put(new ByteArrayInputStream(utf8("abc")));
+    assertEquals(CHUNK + 3, fs.quota("/tiny").orElseThrow().bytes());
+  }
+
+  @Test
+  void aLargeRecordIsAcceptedOnlyIfTheQuotaHasRoomForIt() throws Exception {
+    fs.mkdirs("/records");
+    fs.setQuota("/records", QuotaInfo.UNLIMITED, 10_000_000);
+    fs.append("/records/f", utf8("abc"));
+    assertEquals(3, fs.append("/records/f", random(8 << 20)).offset());
+    int free = 10_000_000 - 3 - (8 << 20);
+
+    assertThrows(QuotaExceeded.class, () -> fs.append("/records/f", random(free + 100)));
+    fs.append("/records/f", random(free));
+    assertEquals(10_000_000, fs.length("/records/f"));
+  }
+
+  @Test
+  void aWriterFillsAQuota() throws Exception {
+    fs.mkdirs("/filled");
+    fs.setQuota("/filled", QuotaInfo.UNLIMITED, 3_000_000);
+    assertThrows(
+        QuotaExceeded.class,
+        () -> {
+          for (int i = 0; i < 200; i++) {
+            fs.append("/filled/f", random(20_000));
+          }
+        });
+    long length = fs.length("/filled/f");
+    assertTrue(3_000_000 - CHUNK < length && length <= 3_000_000 + 3 * CHUNK, "length " + length);
+  }
+
+  @Test
+  void aSmallTransactionCommitsIfTheQuotaHasRoomForItButNotAlsoForATail() throws Exception {
+    fs.mkdirs("/tight");
+    fs.setQuota("/tight", QuotaInfo.UNLIMITED, 100_000);
+    fs.create("/tight/f");
+    try (Transaction transaction = fs.transaction()) {
+      transaction.append("/tight/f", random(50_000));
+      transaction.commit();
+    }
+    assertArrayEquals(random(50_000), read(fs, "/tight/f"));
   }
 
   @Test

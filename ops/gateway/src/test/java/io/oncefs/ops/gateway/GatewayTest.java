@@ -642,7 +642,7 @@ class GatewayTest {
   @Test
   void aFailedFirstAppendLeavesNothing() throws Exception {
     fs.mkdirs("/small");
-    fs.setQuota("/small", 10, 10 << 20);
+    fs.setQuota("/small", 10, 10 << 10);
     assertEquals(
         "403 QuotaExceeded", signed("PUT", "/small/d/log", "x", "x-amz-write-offset-bytes", "0"));
     assertEquals(List.of(), fs.list("/small"));

@@ -3,6 +3,7 @@ package io.oncefs.master.core.chunks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.InvariantBroken;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
@@ -340,8 +341,20 @@ public final class ChunkIndex {
             row.start(),
             row.capacity(),
             decision == null ? locations(row) : valid(row, decision),
-            predecessor(row.predecessor())),
+            predecessor(row.predecessor()),
+            recordBytesMax(row)),
         decision == null ? null : decision.at());
+  }
+
+  /** See {@link ChunkDescription#recordBytesMax}. */
+  private int recordBytesMax(ChunkRow chunk) {
+    FileRow file =
+        chunk.isOpen() && chunk.capacity() < Limits.RECORD_BYTES_MAX
+            ? source.rows(NamespaceTables.FILES).get(chunk.file())
+            : null;
+    return file == null || file.options().chunkBytes() <= chunk.capacity()
+        ? 0
+        : (int) Math.min(Limits.RECORD_BYTES_MAX, file.options().chunkBytes());
   }
 
   /** Returns the current locations of all replicas in the row, valid or not. */

@@ -235,7 +235,7 @@ public final class Seals {
     if (prepared != null) {
       return prepared;
     }
-    return tails.open(file, candidates) instanceof Result.Tail tail ? tail : null;
+    return tails.open(file, candidates, 0) instanceof Result.Tail tail ? tail : null;
   }
 
   /**

@@ -41,6 +41,7 @@ public final class Tails {
   private final Counters counters;
   private final Registry registry;
   private final ChunkIndex index;
+  private final TailCapacities capacities;
 
   public Tails(TableSource tables, ChunkRows chunks, Namespace namespace, Counters counters) {
     this.chunks = chunks;
@@ -51,6 +52,7 @@ public final class Tails {
     this.counters = counters;
     this.registry = new Registry(tables::table);
     this.index = new ChunkIndex(tables::table);
+    this.capacities = new TailCapacities(tables::table);
   }
 
   /**
@@ -80,12 +82,16 @@ public final class Tails {
               + command.predecessor()
               + "; read it again");
     }
-    return open(file, command.candidates());
+    return open(file, command.candidates(), command.recordBytes());
   }
 
-  /** Opens a tail after the file's sealed last chunk, on the first candidates that qualify. */
-  Result open(FileRow file, List<Candidate> candidates) {
-    Refused refusal = refusal(file);
+  /**
+   * Opens a tail after the file's sealed last chunk, on the first candidates that qualify.
+   *
+   * @param recordBytes the size of a record that it must be able to hold; 0 if none is known
+   */
+  Result open(FileRow file, List<Candidate> candidates, int recordBytes) {
+    Refused refusal = refusal(file, recordBytes);
     if (refusal != null) {
       return refusal;
     }
@@ -94,16 +100,17 @@ public final class Tails {
     if (replicas.size() < options.minimumReplicas()) {
       return tooFewServers(file, replicas.size(), "");
     }
-    return open(file, new ChunkId(counters.getAndIncrement(Counter.NEXT_CHUNK)), replicas);
+    return open(
+        file, new ChunkId(counters.getAndIncrement(Counter.NEXT_CHUNK)), replicas, recordBytes);
   }
 
   /** Returns the reason why the file may not grow by another chunk; null if it may. */
-  private @Nullable Refused refusal(FileRow file) {
+  private @Nullable Refused refusal(FileRow file, int recordBytes) {
     if (file.parent() == null) {
       return stagingRefusal(file);
     }
     if (file.edits().access() == Access.WRITABLE) {
-      return namespace.properties().refusalOfTail(file);
+      return capacities.refusal(file, recordBytes);
     }
     return notWritable(file, String.valueOf(namespace.tree().pathOf(file.id())));
   }
@@ -175,18 +182,18 @@ public final class Tails {
     boolean usable =
         count >= file.options().minimumReplicas()
             && count <= file.options().replication()
-            && refusal(file) == null;
+            && refusal(file, 0) == null;
     List<Replica> replicas = usable ? chooseReplicas(planned.replicas(), count) : List.of();
-    return usable && replicas.size() == count ? open(file, planned.id(), replicas) : null;
+    return usable && replicas.size() == count ? open(file, planned.id(), replicas, 0) : null;
   }
 
-  private Result.Tail open(FileRow file, ChunkId id, List<Replica> replicas) {
+  private Result.Tail open(FileRow file, ChunkId id, List<Replica> replicas, int recordBytes) {
     ChunkRow row =
         new ChunkRow(
             id,
             file.id(),
             file.sealedLength(),
-            file.options().chunkBytes(),
+            capacities.next(file, recordBytes),
             replicas,
             file.lastChunk(),
             null,
@@ -195,7 +202,7 @@ public final class Tails {
     chunks.put(row);
     extentRows.put(ExtentKey.of(row), ChunkSpan.WHOLE);
     open.put(row.id(), Present.HERE);
-    namespace.put(file.extended(row.id()));
+    namespace.put(file.extended(row.id(), row.capacity()));
     return new Result.Tail(index.info(row), true);
   }
 

@@ -176,13 +176,28 @@ public final class PropertyIndex {
     return null;
   }
 
-  /** Says which quota forbids opening another tail of the file; null if none does. */
-  public @Nullable Refused refusalOfTail(FileRow file) {
+  /** Returns the least room that a byte quota above a file has, or {@link Quota#UNLIMITED}. */
+  public long freeBytes(FileRow file) {
+    long free = Quota.UNLIMITED;
+    FileId parent = file.parent();
+    if (parent != null && usage(parent) != null) {
+      for (FileRow each : tree.lineage(tree.existing(parent))) {
+        Quota quota = source.rows(NamespaceTables.QUOTAS).get(each.id());
+        if (quota != null && quota.bytes() != Quota.UNLIMITED) {
+          long used = Objects.requireNonNull(usage(each.id())).bytes();
+          free = Math.min(free, Math.max(0, quota.bytes() - used));
+        }
+      }
+    }
+    return free;
+  }
+
+  /** Says which quota has no room for this many more bytes of the file; null if all have room. */
+  public @Nullable Refused refusalToGrow(FileRow file, long bytes) {
     FileId parent = file.parent();
     return parent == null || usage(parent) == null
         ? null
-        : refusal(
-            List.of(new Charge(tree.existing(parent), new Usage(0, file.options().chunkBytes()))));
+        : refusal(List.of(new Charge(tree.existing(parent), new Usage(0, bytes))));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.oncefs.master.core.transactions;
 
+import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PropertyIndex;
@@ -66,8 +67,12 @@ public final class RoundCheck {
       if (TransactionParts.unlessWritable(tree, each.target()) != null) {
         return false;
       }
-      FileRow directory = tree.existing(Namespace.parentOf(tree.existing(each.target())));
-      charges.add(new PropertyIndex.Charge(directory, new Usage(0, each.length())));
+      FileRow target = tree.existing(each.target());
+      // The round opens a missing tail, which is charged by the time that the commit is checked.
+      long tailBytes =
+          target.openTail() || each.length() == 0 ? 0 : new TailCapacities(rows).next(target, 0);
+      FileRow directory = tree.existing(Namespace.parentOf(target));
+      charges.add(new PropertyIndex.Charge(directory, new Usage(0, tailBytes + each.length())));
     }
     return new PropertyIndex(rows).refusal(charges) == null;
   }

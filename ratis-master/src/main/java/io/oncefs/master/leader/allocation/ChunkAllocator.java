@@ -3,12 +3,14 @@ package io.oncefs.master.leader.allocation;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
+import io.oncefs.common.Limits;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.model.Candidate;
@@ -60,6 +62,7 @@ public final class ChunkAllocator {
   private final Clock clock;
   private final MasterMetrics metrics;
   private final TailBackoff backoff = new TailBackoff();
+  private final WaitingRecords waitingRecords = new WaitingRecords();
 
   /** Files that get no new tail for the moment, with the number of changes that wait for each. */
   private final Map<FileId, Integer> held = new HashMap<>();
@@ -84,7 +87,30 @@ public final class ChunkAllocator {
     Id128 client = request.beside();
     PlacementAffinity affinity =
         client == null ? PlacementAffinity.none() : PlacementAffinity.of(client);
-    open(request.file(), request.predecessor(), affinity, answer);
+    open(
+        request.file(),
+        request.predecessor(),
+        affinity,
+        result -> {
+          if (result instanceof ProposalResult.Applied done
+              && done.result() instanceof Result.Refused refused
+              && refused.code() == Code.QUOTA_EXCEEDED) {
+            // The writer has its answer. A smaller record may still fit.
+            waitingRecords.remove(request.file());
+          }
+          answer.accept(result);
+        });
+  }
+
+  /**
+   * Has the file's next tail opened with room for a record, or refused if a quota has no such room.
+   * Writers do not say what they want to append, so the primary of the previous tail does.
+   */
+  public void expectRecord(FileId id, int bytes) {
+    FileRow file = bytes > Limits.CHUNK_BYTES_MIN ? file(id) : null;
+    if (file != null && views.read(rows -> new TailCapacities(rows).isLimited(file))) {
+      waitingRecords.add(id, bytes, clock.nanos());
+    }
   }
 
   private void open(
@@ -106,7 +132,7 @@ public final class ChunkAllocator {
       }
     }
     proposer.propose(
-        new Command.OpenTail(id, predecessor, candidates),
+        new Command.OpenTail(id, predecessor, candidates, waitingRecords.bytes(id, clock.nanos())),
         applied -> {
           if (applied instanceof ProposalResult.Applied done
               && done.result() instanceof Result.Tail tail
@@ -209,6 +235,7 @@ public final class ChunkAllocator {
     FileRow file = file(chunk.file());
     if (file == null
         || held.containsKey(file.id())
+        || waitingRecords.bytes(file.id(), clock.nanos()) > 0
         || (neverStarted && backoff.hasFailed(chunk.file()))) {
       return null;
     }
@@ -246,6 +273,7 @@ public final class ChunkAllocator {
    */
   public void opened(ChunkInfo tail) {
     ChunkDescription chunk = tail.description();
+    waitingRecords.remove(chunk.file());
     serverLoad.opened(
         chunk.file(),
         chunk.chunk(),
@@ -274,5 +302,6 @@ public final class ChunkAllocator {
 
   public void end() {
     backoff.clear();
+    waitingRecords.clear();
   }
 }

@@ -7,8 +7,8 @@ import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
@@ -117,9 +117,7 @@ public final class FileMaintenance {
     if (tail != null) {
       return () -> seal.accept(tail);
     }
-    return new PropertyIndex(rows).refusalOfTail(file) == null
-        ? () -> openTail.accept(id)
-        : () -> {};
+    return new TailCapacities(rows).refusal(file, 0) == null ? () -> openTail.accept(id) : () -> {};
   }
 
   private void expireTransactions() {

@@ -31,6 +31,7 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
         Entries.OpenTail.newBuilder()
             .setFile(from.file().value())
             .setPredecessor(Part.write(from.predecessor()))
+            .setRecordBytes(from.recordBytes())
             .addAllCandidates(from.candidates().stream().map(Part::write).toList()));
   }
 

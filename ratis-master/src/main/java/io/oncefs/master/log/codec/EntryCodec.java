@@ -98,7 +98,8 @@ public final class EntryCodec {
     return new Command.OpenTail(
         new FileId(from.getFile()),
         Part.readChunk(from.getPredecessor()),
-        from.getCandidatesList().stream().map(Part::readCandidate).toList());
+        from.getCandidatesList().stream().map(Part::readCandidate).toList(),
+        from.getRecordBytes());
   }
 
   private static Command seal(Entries.Seal from) {

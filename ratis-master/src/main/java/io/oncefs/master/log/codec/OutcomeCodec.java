@@ -161,6 +161,7 @@ public final class OutcomeCodec {
             .setFile(chunk.file().value())
             .setStart(chunk.start())
             .setCapacity(chunk.capacity())
+            .setRecordBytesMax(chunk.recordBytesMax())
             .addAllReplicas(chunk.replicas().stream().map(Part::write).toList());
     ChunkDescription.Predecessor predecessor = chunk.predecessor();
     if (predecessor != null) {
@@ -191,7 +192,8 @@ public final class OutcomeCodec {
                     new ChunkId(predecessor.getChunk()),
                     Part.read(predecessor.getSealedAt()),
                     predecessor.getValidList().stream().map(Part::read).toList())
-                : null),
+                : null,
+            from.getRecordBytesMax()),
         from.hasSealedAt() ? Part.read(from.getSealedAt()) : null);
   }
 }

@@ -71,6 +71,9 @@ public final class RowCodecs {
             .setChunks(row.chunks())
             .setLastChunk(Part.write(row.lastChunk()))
             .setOpenTail(row.openTail());
+    if (row.tailBytes() != row.options().chunkBytes()) {
+      to.setTailBytes(row.tailBytes());
+    }
     if (!row.edits().equals(FileEdits.NONE)) {
       to.setEdits(FileRowCodecs.write(row.edits()));
     }
@@ -94,11 +97,17 @@ public final class RowCodecs {
         from.getSealedLength(),
         from.getChunks(),
         Part.readChunk(from.getLastChunk()),
-        from.getOpenTail(),
+        tailBytes(from),
         from.hasBelow()
             ? new MaxSubtreePath(from.getBelow().getComponents(), from.getBelow().getBytes())
             : defaultBound(from),
         from.hasEdits() ? FileRowCodecs.read(from.getEdits()) : FileEdits.NONE);
+  }
+
+  private static long tailBytes(TableRows.FileRow from) {
+    return from.getOpenTail() && from.getTailBytes() == 0
+        ? from.getOptions().getChunkBytes()
+        : from.getTailBytes();
   }
 
   private static MaxSubtreePath defaultBound(TableRows.FileRow from) {

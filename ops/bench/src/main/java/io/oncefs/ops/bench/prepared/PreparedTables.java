@@ -145,7 +145,8 @@ public final class PreparedTables {
               population.options(),
               Population.CREATED_MILLIS);
       put(
-          row.extended(chunk.id()).sealed(population.chunkBytes(), Population.CREATED_MILLIS),
+          row.extended(chunk.id(), chunk.capacity())
+              .sealed(population.chunkBytes(), Population.CREATED_MILLIS),
           parent);
       chunks.put(chunk.id(), chunk);
       for (Replica each : chunk.replicas()) {

@@ -147,8 +147,7 @@ public final class EditWorkload extends ActorWorkload {
     }
     Retention retention = model.retentionOf(file);
     if (retention != null) {
-      long allowed =
-          retention.maxAgeMillis() > 0 ? 0 : retention.maxBytes() + 4 * FileSystemModel.CHUNK_BYTES;
+      long allowed = retention.maxAgeMillis() > 0 ? 0 : retention.maxBytes() + 4 * file.chunkBytes;
       model.require(length - file.firstOffset <= allowed, status, "is not trimmed to", retention);
     }
   }

@@ -178,7 +178,10 @@ final class EditedFileWriter extends EditActor {
   }
 
   private void append(Opened opened, Runnable then, BiConsumer<Past, Failure> failed) {
-    byte[] bytes = new byte[Long.BYTES + random.nextInt(30_000)];
+    // Now and then a record is too large for a chunk that a quota has reduced.
+    boolean large =
+        opened.file.chunkBytes == FileSystemModel.LARGE_CHUNK_BYTES && random.nextInt(12) == 0;
+    byte[] bytes = new byte[Long.BYTES + random.nextInt(large ? 400_000 : 30_000)];
     new SplittableRandom(random.nextLong()).nextBytes(bytes);
     long id = workload.freshRecordId();
     ByteBuffer.wrap(bytes).putLong(id);

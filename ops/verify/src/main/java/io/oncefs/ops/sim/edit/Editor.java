@@ -52,12 +52,14 @@ final class Editor extends EditActor {
       String source = workload.anyExistingPath();
       send(id -> new Clone(id, path, source));
     } else {
+      long chunkBytes =
+          random.nextInt(3) == 0 ? FileSystemModel.LARGE_CHUNK_BYTES : FileSystemModel.CHUNK_BYTES;
       send(
           id ->
               new CreateWithAttributes(
                   id,
                   path,
-                  new FileOptions(3, 2, FileSystemModel.CHUNK_BYTES),
+                  new FileOptions(3, 2, chunkBytes),
                   true,
                   List.of(new Attribute("made", Slice.of(new byte[1])))));
     }
@@ -80,7 +82,7 @@ final class Editor extends EditActor {
             random.nextInt(4) == 0
                 ? null
                 : new Quota(
-                    1 + random.nextInt(3), random.nextLong(8 * FileSystemModel.CHUNK_BYTES));
+                    1 + random.nextInt(3), random.nextLong(12 * FileSystemModel.CHUNK_BYTES));
         send(id -> new SetQuota(id, FileSystemModel.QUOTA_DIRECTORY, quota));
       }
       default -> {

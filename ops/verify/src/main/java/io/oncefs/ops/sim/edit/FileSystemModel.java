@@ -2,6 +2,7 @@ package io.oncefs.ops.sim.edit;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
@@ -27,6 +28,7 @@ import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.TransactionChange;
@@ -51,6 +53,9 @@ final class FileSystemModel {
   static final String ROOT = "/edit";
   static final String QUOTA_DIRECTORY = ROOT + "/quota";
   static final long CHUNK_BYTES = 64 << 10;
+
+  /** A chunk size that a quota can reduce. */
+  static final long LARGE_CHUNK_BYTES = 8 * CHUNK_BYTES;
 
   final NavigableMap<String, ModelFile> byPath = new TreeMap<>();
   final Map<String, Retention> directoryRetention = new HashMap<>();
@@ -94,6 +99,15 @@ final class FileSystemModel {
     }
     if (result instanceof Result.Tail tail && tail.opened()) {
       opened(tail.chunk());
+    } else if (command instanceof Command.OpenTail open
+        && result instanceof Result.Refused refused
+        && refused.code() == MasterReply.Failed.Code.QUOTA_EXCEEDED) {
+      require(
+          freeBytes() < Math.max(CHUNK_BYTES, open.recordBytes()),
+          open,
+          "was refused despite",
+          freeBytes(),
+          "free bytes");
     } else if (command instanceof Command.TrimExpired trim) {
       expired(trim);
     } else if (command instanceof Command.Change change && !outcome.repeated()) {
@@ -121,7 +135,7 @@ final class FileSystemModel {
       require(
           !file.gone
               && !file.finished
-              && !file.openTail
+              && !file.hasOpenTail()
               && file.version() == part.truncations()
               && file.bytes.length == part.offset(),
           part,
@@ -142,7 +156,18 @@ final class FileSystemModel {
           "got the tail",
           tail);
       Usage before = usage();
-      file.openTail = true;
+      long capacity = tail.description().capacity();
+      require(
+          isUnderQuota(file)
+              ? capacity == CHUNK_BYTES
+                  || Limits.CHUNK_OVERFLOW_FACTOR * (capacity - 1) < freeBytes()
+              : capacity == file.chunkBytes,
+          tail,
+          "has the wrong capacity for",
+          before,
+          "of",
+          String.valueOf(quota));
+      file.tailBytes = capacity;
       checkQuota(before, tail);
     }
   }
@@ -152,7 +177,7 @@ final class FileSystemModel {
     if (file == null) {
       return;
     }
-    file.openTail = false;
+    file.tailBytes = 0;
     ChunkId id = chunk.description().chunk();
     for (Batch batch : cluster.oracle.sealedBatches(id)) {
       byte[] payload = batch.payload().toBytes();
@@ -222,7 +247,8 @@ final class FileSystemModel {
 
   private ModelFile sealedAndWritable(String path) {
     ModelFile file = changing(path);
-    require(!file.openTail && !file.finished, path, "was changed although it is open or finished");
+    require(
+        !file.hasOpenTail() && !file.finished, path, "was changed although it is open or finished");
     return file;
   }
 
@@ -230,6 +256,7 @@ final class FileSystemModel {
     Objects.requireNonNull(status);
     require(byPath.put(status.path(), file) == null, status.path(), "was created twice");
     byId.put(status.file(), file);
+    file.chunkBytes = status.options().chunkBytes();
   }
 
   private void remove(String path) {
@@ -271,7 +298,7 @@ final class FileSystemModel {
           clone.source(),
           "has an impossible length in",
           status);
-      require(!source.openTail, change, "left out an open tail");
+      require(!source.hasOpenTail(), change, "left out an open tail");
       add(status, source.cloned());
     } else if (change instanceof CreateSnapshot snapshot) {
       below(snapshot.source())
@@ -323,7 +350,7 @@ final class FileSystemModel {
     ModelFile target = sealedAndWritable(concat.path());
     for (String path : concat.sources()) {
       ModelFile source = at(path);
-      require(!source.openTail, concat, "left out an open tail");
+      require(!source.hasOpenTail(), concat, "left out an open tail");
       target.append(source.bytes, (int) source.firstOffset, source.bytes.length);
       remove(path);
     }
@@ -335,7 +362,7 @@ final class FileSystemModel {
     return file != null
         && file == byId.get(condition.file())
         && (condition.length() == Condition.ANY_LENGTH
-            || (!file.openTail && file.bytes.length == condition.length()));
+            || (!file.hasOpenTail() && file.bytes.length == condition.length()));
   }
 
   /** Checks the refusals whose reason the model knows. */
@@ -353,9 +380,9 @@ final class FileSystemModel {
               file == null
                   || (change instanceof Truncate truncate
                       && (truncate.length() < file.firstOffset
-                          || (!file.openTail && truncate.length() > file.bytes.length)))
+                          || (!file.hasOpenTail() && truncate.length() > file.bytes.length)))
                   || (change instanceof Trim trim
-                      && !file.openTail
+                      && !file.hasOpenTail()
                       && trim.offset() > file.bytes.length);
           default -> true;
         };
@@ -369,8 +396,15 @@ final class FileSystemModel {
   Usage usage() {
     Map<String, ModelFile> files = below(QUOTA_DIRECTORY);
     return new Usage(
-        files.size(),
-        files.values().stream().mapToLong(file -> file.chargedBytes(CHUNK_BYTES)).sum());
+        files.size(), files.values().stream().mapToLong(ModelFile::chargedBytes).sum());
+  }
+
+  private boolean isUnderQuota(ModelFile file) {
+    return quota != null && below(QUOTA_DIRECTORY).containsValue(file);
+  }
+
+  private long freeBytes() {
+    return quota == null ? Quota.UNLIMITED : quota.bytes() - usage().bytes();
   }
 
   private void checkQuota(Usage before, Object cause) {

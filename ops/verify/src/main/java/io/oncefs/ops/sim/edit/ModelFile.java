@@ -36,7 +36,11 @@ final class ModelFile {
   private final List<Acknowledged> acknowledged = new ArrayList<>();
   byte[] bytes = new byte[0];
   long firstOffset;
-  boolean openTail;
+  long chunkBytes;
+
+  /** The capacity of the open tail, or 0 if there is none. */
+  long tailBytes;
+
   boolean finished;
   boolean inSnapshot;
   boolean gone;
@@ -101,8 +105,12 @@ final class ModelFile {
         .orElse(0);
   }
 
-  long chargedBytes(long chunkBytes) {
-    return bytes.length - firstOffset + (openTail ? chunkBytes : 0);
+  boolean hasOpenTail() {
+    return tailBytes > 0;
+  }
+
+  long chargedBytes() {
+    return bytes.length - firstOffset + tailBytes;
   }
 
   ModelFile cloned() {

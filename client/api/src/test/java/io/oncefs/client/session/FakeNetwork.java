@@ -62,6 +62,9 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
   /** The file bytes that chunkservers have sent. */
   long readBytes;
 
+  /** The replies to reads that are on their way to the client. */
+  int readsInFlight;
+
   private long linkIsFreeNanos;
 
   private final Map<String, Lane> lanes = new HashMap<>();
@@ -114,8 +117,14 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
       long latency = delay() + (request instanceof ChunkRequest.FindRecords ? searchNanos : 0);
       lane.answersArriveNanos =
           Math.max(lane.answersArriveNanos, Math.max(scheduler.nowNanos() + latency, sent(reply)));
+      int reads = reply instanceof ChunkReply.ReadBytes ? 1 : 0;
+      readsInFlight += reads;
       scheduler.after(
-          lane.answersArriveNanos - scheduler.nowNanos(), () -> answer(lane, call, reply));
+          lane.answersArriveNanos - scheduler.nowNanos(),
+          () -> {
+            readsInFlight -= reads;
+            answer(lane, call, reply);
+          });
     }
   }
 

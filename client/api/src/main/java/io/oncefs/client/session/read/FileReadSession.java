@@ -144,7 +144,7 @@ public final class FileReadSession {
     return start(
         result -> {
           if (count <= ReadSizeEstimator.INITIAL_BYTES) {
-            readFully(offset, count, provenLength, List.of(), result);
+            readFully(offset, count, provenLength, result);
           } else {
             readInSteps(offset, count, provenLength, List.of(), result);
           }
@@ -154,7 +154,7 @@ public final class FileReadSession {
   /** Reads at most {@link #PIECE_BYTES} without splitting them, and measures the time. */
   CompletableFuture<List<Slice>> readPiece(long offset, int count, long provenLength) {
     return sizeEstimator.timed(
-        count, () -> start(result -> readFully(offset, count, provenLength, List.of(), result)));
+        count, () -> start(result -> readFully(offset, count, provenLength, result)));
   }
 
   /** Starts a read and returns its future. The read is not started if the client is closed. */
@@ -198,23 +198,40 @@ public final class FileReadSession {
             ready -> pieces.stream().map(CompletableFuture::join).flatMap(List::stream).toList());
   }
 
-  /** Reads until all bytes have arrived. One reply never crosses the end of a chunk. */
+  /** Reads until all bytes have arrived. */
   private void readFully(
+      long offset, int count, long provenLength, CompletableFuture<List<Slice>> result) {
+    MultiChunkRead.Reader reader =
+        (from, max, onBytes, onFailure) -> readSome(from, max, provenLength, onBytes, onFailure);
+    reader.readSome(
+        offset,
+        count,
+        first -> {
+          if (first.length() == count) {
+            result.complete(List.of(first));
+          } else {
+            MultiChunkRead rest = new MultiChunkRead(source, reader, offset + count, result);
+            context.loop().execute(() -> rest.continueAfter(offset, first));
+          }
+        },
+        failure -> context.fail(result, failure));
+  }
+
+  /** Reads the start of a range. One reply never crosses the end of a chunk. */
+  private void readSome(
       long offset,
       int count,
       long provenLength,
-      List<Slice> before,
-      CompletableFuture<List<Slice>> result) {
+      Consumer<Slice> onBytes,
+      Consumer<Failure> onFailure) {
     Failure refused = source.chunks().refusal(truncations, offset, offset + count);
     if (refused != null) {
-      context.fail(result, refused);
+      onFailure.accept(refused);
       return;
     }
+    Runnable again = () -> readSome(offset, count, provenLength, onBytes, onFailure);
     if (restores.isDue()) {
-      context.when(
-          restores.check(provenLength),
-          same -> readFully(offset, count, provenLength, before, result),
-          failure -> context.fail(result, failure));
+      context.when(restores.check(provenLength), same -> again.run(), onFailure);
       return;
     }
     context.when(
@@ -226,22 +243,16 @@ public final class FileReadSession {
                       .chunks()
                       .cutBelow(source.chunks().truncations(), truncations, offset + count)
                   != null) {
-            readFully(offset, count, provenLength, before, result);
-            return;
-          }
-          List<Slice> slices = joined(before, List.of(slice));
-          if (slice.length() == count) {
-            result.complete(slices);
+            again.run();
           } else {
-            readFully(
-                offset + slice.length(), count - slice.length(), provenLength, slices, result);
+            onBytes.accept(slice);
           }
         },
         failure -> {
           if (failure.kind() == Failure.Kind.STALE) {
-            readFully(offset, count, provenLength, before, result);
+            again.run();
           } else {
-            context.fail(result, failure);
+            onFailure.accept(failure);
           }
         });
   }

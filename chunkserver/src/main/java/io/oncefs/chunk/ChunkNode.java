@@ -36,6 +36,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.ListReplicas;
 import io.oncefs.protocol.ChunkRequest.OpenChunk;
 import io.oncefs.protocol.ChunkRequest.Read;
+import io.oncefs.protocol.ChunkRequest.StoreSealed;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -171,6 +172,10 @@ public final class ChunkNode implements ChunkService {
     Refused refusal = refusal(caller, target, request);
     if (refusal != null) {
       answer.accept(refusal);
+    } else if (request instanceof StoreSealed) {
+      // A master has just issued this id, and cannot be asked about it before it is published.
+      chunkIdBound.observe(request.chunk().value());
+      engine.request(request, answer);
     } else if (request instanceof ListReplicas || chunkIdBound.isPlausible(request.chunk())) {
       engine.request(request, answer);
     } else {

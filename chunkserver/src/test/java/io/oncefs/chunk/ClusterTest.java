@@ -17,6 +17,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -29,7 +30,9 @@ import io.oncefs.protocol.ChunkRequest.Fence;
 import io.oncefs.protocol.ChunkRequest.FindRecords;
 import io.oncefs.protocol.ChunkRequest.Prepare;
 import io.oncefs.protocol.ChunkRequest.Read;
+import io.oncefs.protocol.ChunkRequest.StoreSealed;
 import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.protocol.ReplicaLocation;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -455,5 +458,41 @@ class ClusterTest {
     cluster.until("50 appends", second::isDone);
     cluster.network.reconnect(FakeMaster.ADDRESS);
     cluster.until("the lease is back", () -> primary.node.status().leaseHolds());
+  }
+
+  private StoreSealed smallFile(long id, int crc32cError) {
+    Slice bytes = Slice.of(new byte[] {1, 2, 3});
+    TestCluster.Server server = cluster.servers.get(0);
+    ReplicaLocation replica =
+        new ReplicaLocation(server.store.store(), server.store.generation(), server.address);
+    return new StoreSealed(
+        new ChunkDescription(new ChunkId(id), TestCluster.FILE, 0, BIG, List.of(replica), null),
+        bytes,
+        bytes.crc32c() + crc32cError);
+  }
+
+  /** While an old chunk stays open, the floor does not tell how far the ids have advanced. */
+  @Test
+  void storesASmallFileUnderAnIdFarBeyondTheFloor() {
+    cluster(1, BIG);
+    TestCluster.Server server = cluster.servers.get(0);
+    StoreSealed request = smallFile(10 * ChunkIdBound.AHEAD_MAX, 0);
+
+    assertEquals(new ChunkReply.Done(), cluster.ask(server, request));
+    assertEquals(
+        new ChunkReply.Done(),
+        cluster.ask(server, new ChunkRequest.Verify(request.chunk(), request.end())));
+    assertInstanceOf(Refused.class, cluster.ask(server, request));
+  }
+
+  @Test
+  void storesNothingOfASmallFileThatIsCorruptOrFindsNoSpace() throws Exception {
+    cluster(1, BIG);
+    TestCluster.Server server = cluster.servers.get(0);
+
+    assertEquals(Refused.Code.INVALID, ((Refused) cluster.ask(server, smallFile(50, 1))).code());
+    server.disk.disk.setCapacity(0);
+    assertEquals(Refused.Code.DISK_FULL, ((Refused) cluster.ask(server, smallFile(50, 0))).code());
+    assertNull(server.store.replica(new ChunkId(50)));
   }
 }

@@ -35,6 +35,7 @@ import io.oncefs.protocol.ChunkRequest.PrepareParts;
 import io.oncefs.protocol.ChunkRequest.RemoveWriter;
 import io.oncefs.protocol.ChunkRequest.ReturnTurn;
 import io.oncefs.protocol.ChunkRequest.Sealed;
+import io.oncefs.protocol.ChunkRequest.StoreSealed;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterRequest.SealReason;
@@ -93,6 +94,12 @@ public final class ChunkCore {
         primary.onRoundCommitted(parts.decidedLsn(), now, effects);
       }
       effects.reply(answer, new ChunkReply.Done());
+    } else if (request instanceof StoreSealed store) {
+      if (context.registered()) {
+        replica.storeSealed(store, answer, effects);
+      } else {
+        effects.reply(answer, Refusals.NOT_REGISTERED);
+      }
     } else if (request instanceof Fence) {
       replica.fence(answer, effects);
     } else if (request instanceof Sealed sealed) {

@@ -14,6 +14,7 @@ import io.oncefs.protocol.ChunkRequest.Prepare;
 import io.oncefs.protocol.ChunkRequest.PrepareParts;
 import io.oncefs.protocol.ChunkRequest.ReturnTurn;
 import io.oncefs.protocol.ChunkRequest.Sealed;
+import io.oncefs.protocol.ChunkRequest.StoreSealed;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.runtime.Clock;
 import java.util.Queue;
@@ -129,6 +130,8 @@ final class Inbox {
       for (AppendRecord each : append.records()) {
         bytes += RECORD_BYTES + each.bytes().length();
       }
+    } else if (request instanceof StoreSealed store) {
+      bytes += store.bytes().length();
     } else if (request instanceof PrepareParts parts) {
       bytes += parts.bytes().length();
     } else if (request instanceof Prepare prepare && prepare.content() instanceof Batch batch) {

@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures a new file, and creates it empty or with its content. A builder is not thread-safe.
@@ -16,6 +18,8 @@ public final class FileBuilder {
   private FileSettings settings = FileSettings.DEFAULT;
   private boolean parents = true;
   private boolean overwrite;
+  private NewFileSpec.@Nullable ContentAttribute contentAttribute;
+  private @Nullable String temporaryPath;
 
   FileBuilder(FileUploader uploader, String path) {
     this.uploader = uploader;
@@ -41,6 +45,28 @@ public final class FileBuilder {
   }
 
   /**
+   * Sets one attribute that describes the content of a {@link #put}, such as a digest. The supplier
+   * is called after the content has been read. The stored value starts with the file's id, length
+   * and modification time, each in decimal and followed by a space, so that a reader can tell
+   * whether the file has changed since.
+   */
+  public FileBuilder contentAttribute(String name, Supplier<byte[]> value) {
+    this.contentAttribute =
+        new NewFileSpec.ContentAttribute(
+            Objects.requireNonNull(name, "name"), Objects.requireNonNull(value, "value"));
+    return this;
+  }
+
+  /**
+   * Sets the temporary file of a {@link #put} that needs one. It must not exist. If it is in
+   * another directory than the file, that directory is created as needed.
+   */
+  public FileBuilder temporaryPath(String temporaryPath) {
+    this.temporaryPath = Objects.requireNonNull(temporaryPath, "temporaryPath");
+    return this;
+  }
+
+  /**
    * Sets whether {@link #put} replaces an existing file, which then goes to the trash. The default
    * is false. The new file takes over its permissions, as {@link OnceFs#setPermissions} sets them.
    */
@@ -61,16 +87,33 @@ public final class FileBuilder {
 
   /**
    * Creates the file with all bytes of a stream, atomically: readers find the whole file at the
-   * path or nothing of it. The bytes go to a temporary file in the same directory, whose name
-   * starts with {@code .put-}, and that is renamed. It is deleted permanently if this method fails,
-   * but stays if the process is killed. The stream is not closed.
+   * path or nothing of it. Up to 256 KiB take a single request, from feature level 4 on. Other
+   * content goes to a temporary file in the same directory, whose name starts with {@code .put-},
+   * and that is renamed. It is deleted permanently if this method fails, but stays if the process
+   * is killed. The stream is not closed.
    *
    * @throws AlreadyExists if the path exists and is not to be {@linkplain #overwrite overwritten}
    * @throws IsADirectory if a directory would be overwritten
    * @throws IOException if the stream fails
    */
   public FileInfo put(InputStream content) throws IOException {
-    return uploader.put(
-        path, settings, parents, attributes, Objects.requireNonNull(content, "content"), overwrite);
+    Objects.requireNonNull(content, "content");
+    try (FileUpload upload = upload()) {
+      upload.write(content);
+      return upload.publish();
+    }
+  }
+
+  /** Begins a {@link #put} whose steps the caller controls. Nothing is sent yet. */
+  public FileUpload upload() {
+    return uploader.upload(
+        new NewFileSpec(
+            path,
+            settings,
+            parents,
+            new TreeMap<>(attributes),
+            contentAttribute,
+            overwrite,
+            temporaryPath));
   }
 }

@@ -1,5 +1,7 @@
 package io.oncefs.client;
 
+import io.oncefs.protocol.security.Permission;
+
 /**
  * The owner, group and mode of a file or directory.
  *
@@ -8,9 +10,6 @@ package io.oncefs.client;
  * @param mode the POSIX permission bits and the sticky bit, such as {@code 0644} or {@code 01777}
  */
 public record FilePermissions(String owner, String group, int mode) {
-  private static final int CLASS_BITS = 3;
-  private static final int CLASS_MASK = 7;
-  private static final int GROUP_AND_OTHERS = 0b111_111;
 
   /** Returns the same owner and group with another mode. */
   public FilePermissions withMode(int newMode) {
@@ -23,12 +22,7 @@ public record FilePermissions(String owner, String group, int mode) {
    * of the owner stay, because an owner can change them anyway.
    */
   public FilePermissions limitedBy(FilePermissions limit) {
-    int forOthers = limit.mode & CLASS_MASK;
-    int forGroup = (limit.mode >> CLASS_BITS) & CLASS_MASK;
-    if (!group.equals(limit.group)) {
-      forOthers &= limit.group.isEmpty() ? CLASS_MASK : forGroup;
-      forGroup = forOthers;
-    }
-    return withMode(mode & (~GROUP_AND_OTHERS | forGroup << CLASS_BITS | forOthers));
+    Permission bound = new Permission(limit.owner, limit.group, limit.mode);
+    return withMode(new Permission(owner, group, mode).limitedBy(bound).mode());
   }
 }

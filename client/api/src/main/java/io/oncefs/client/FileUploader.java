@@ -1,8 +1,12 @@
 package io.oncefs.client;
 
 import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileChange.Condition;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
+import io.oncefs.protocol.FileChange.PutFile;
+import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties;
@@ -10,46 +14,72 @@ import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Creates files, and writes content that must appear atomically through a temporary file. */
+/**
+ * Creates files, and has the steps of a {@link FileUpload}. Small content goes to the masters with
+ * one request. Other content goes to a temporary file, which is then renamed.
+ */
 final class FileUploader {
   private static final FileProperties.Retention KEEP_ALL = new FileProperties.Retention(0, 0);
+
+  /** How long small content goes to temporary files after the cluster has proved too old for it. */
+  private static final long UPGRADE_RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /**
+   * A primary may open the next chunk just as the last one is sealed, so one seal may not be
+   * enough.
+   */
+  private static final int SEALS_MAX = 3;
+
+  private static final int NEW_FILE_MODE = 0b110_100_100;
+
+  /**
+   * A temporary file.
+   *
+   * @param replaced the permissions of the file that it is going to replace; null if there was none
+   */
+  record Temporary(String path, FileId id, @Nullable FilePermissions replaced) {}
 
   private final NamespaceClient namespace;
   private final SecurityClient security;
   private final AppenderFactory appenders;
-  private final SharedAppenderCache shared;
+
   private final FileEditor editor;
   private final TemporaryFiles temporaries;
   private final TailSealer sealer;
+  private final Clock clock;
+  private volatile long trySmallFromNanos;
 
   FileUploader(
       NamespaceClient namespace,
       SecurityClient security,
       AppenderFactory appenders,
-      SharedAppenderCache shared,
       FileEditor editor,
       TemporaryFiles temporaries,
-      TailSealer sealer) {
+      TailSealer sealer,
+      Clock clock) {
     this.namespace = namespace;
     this.security = security;
     this.appenders = appenders;
-    this.shared = shared;
+
     this.editor = editor;
     this.temporaries = temporaries;
     this.sealer = sealer;
+    this.clock = clock;
+    this.trySmallFromNanos = clock.nanos();
   }
 
   FileInfo create(
       String path, FileSettings settings, boolean parents, Map<String, byte[]> attributes)
       throws OnceFsException {
-    FileOptions options =
-        new FileOptions(settings.replication(), settings.minimumReplicas(), settings.chunkBytes());
+    FileOptions options = options(settings);
     List<Attribute> checked = PropertyClient.checked(attributes);
     // Masters of every release understand the plain request.
     return editor.change(
@@ -60,46 +90,150 @@ final class FileUploader {
         path);
   }
 
-  FileInfo put(
-      String path,
-      FileSettings settings,
-      boolean parents,
-      Map<String, byte[]> attributes,
-      InputStream content,
-      boolean overwrite)
-      throws IOException {
-    temporaries.checkTarget(path, overwrite);
-    String temporary = temporaries.pathBeside(path);
-    FilePermissions replaced = overwrite ? security.find(path) : null;
-    FileInfo created =
-        create(temporary, settings, parents, replaced == null ? attributes : Map.of());
-    FileId file = new FileId(created.id());
-    try {
-      temporaries.protect(temporary, replaced);
-      if (replaced != null && !attributes.isEmpty()) {
-        List<Attribute> checked = PropertyClient.checked(attributes);
-        namespace.change(
-            request -> new FileChange.SetAttributes(request, temporary, checked, List.of()));
-      }
-      long length = write(temporary, content);
-      if (length > 0) {
-        sealer.awaitWriterClose(file);
-      }
-      sealer.sealTail(file, length);
-      if (length > created.chunkBytes()) {
-        // If the last record filled its chunk, the primary may have just opened the next one.
-        sealer.sealTail(file, length);
-      }
-      FilePermissions latest = overwrite ? security.find(path) : null;
-      if (latest != null || replaced != null) {
-        security.approximate(temporary, latest != null ? latest : Objects.requireNonNull(replaced));
-      }
-      FileStatus moved = shared.forgetAfter(() -> namespace.move(temporary, path, overwrite), path);
-      return DirectoryLister.info(moved, length);
-    } catch (IOException | RuntimeException failed) {
-      temporaries.discard(temporary, failed);
-      throw failed;
+  private static FileOptions options(FileSettings settings) {
+    return new FileOptions(
+        settings.replication(), settings.minimumReplicas(), settings.chunkBytes());
+  }
+
+  FileUpload upload(NewFileSpec file) {
+    String chosen = file.temporaryPath();
+    return new FileUpload(
+        this, file, chosen != null ? chosen : temporaries.pathBeside(file.path()));
+  }
+
+  /**
+   * Publishes small content with one request. Returns null if it needs a temporary file after all.
+   */
+  @Nullable FileInfo putSmall(NewFileSpec file, Slice content, @Nullable Condition condition)
+      throws OnceFsException {
+    if (clock.nanos() - trySmallFromNanos < 0) {
+      return null;
     }
+    List<Attribute> attributes = PropertyClient.checked(file.attributes());
+    NewFileSpec.ContentAttribute late = file.contentAttribute();
+    Attribute described = late == null ? null : late.get();
+    try {
+      return editor.change(
+          request ->
+              new PutFile(
+                  request,
+                  file.path(),
+                  options(file.settings()),
+                  file.parents(),
+                  attributes,
+                  described,
+                  file.overwrite(),
+                  condition,
+                  content,
+                  content.crc32c()),
+          file.path());
+    } catch (UpgradeRequired tooOld) {
+      trySmallFromNanos = clock.nanos() + UPGRADE_RECHECK_NANOS;
+      return null;
+    } catch (LimitExceeded largerThanAChunk) {
+      // Any other limit also applies to the temporary file.
+      return null;
+    }
+  }
+
+  Temporary createTemporary(NewFileSpec file, String path) throws OnceFsException {
+    temporaries.checkTarget(file.path(), file.overwrite());
+    FilePermissions replaced = file.overwrite() ? security.find(file.path()) : null;
+    FileInfo created =
+        create(
+            path,
+            file.settings(),
+            file.parents() || !isBeside(path, file),
+            replaced == null ? file.attributes() : Map.of());
+    return new Temporary(path, new FileId(created.id()), replaced);
+  }
+
+  /** Gives a new temporary file its content and its remaining attributes, and seals it. */
+  void fill(NewFileSpec file, Temporary temporary, Slice head, InputStream rest)
+      throws IOException {
+    temporaries.protect(temporary.path(), temporary.replaced());
+    if (temporary.replaced() != null && !file.attributes().isEmpty()) {
+      setAttributes(temporary, PropertyClient.checked(file.attributes()));
+    }
+    long length = head.length();
+    try (AppendStream out = appenders.at(temporary.path()).create(false).open().outputStream()) {
+      out.write(head.array(), head.arrayOffset(), head.length());
+      length += rest.transferTo(out);
+    }
+    FileStatus sealed = seal(temporary.id(), length);
+    if (sealed.sealedLength() != length) {
+      throw new PreconditionFailed(
+          temporary.path()
+              + " has "
+              + sealed.sealedLength()
+              + " bytes instead of "
+              + length
+              + ": another writer has changed it",
+          sealed.sealedLength());
+    } else if (sealed.firstOffset() > 0 && !isBeside(temporary.path(), file)) {
+      throw new Trimmed("a retention has trimmed " + temporary.path(), sealed.firstOffset());
+    }
+    NewFileSpec.ContentAttribute late = file.contentAttribute();
+    if (late != null) {
+      setAttributes(
+          temporary, List.of(late.get().boundTo(sealed.file(), length, sealed.modifiedMillis())));
+    }
+  }
+
+  private void setAttributes(Temporary temporary, List<Attribute> attributes)
+      throws OnceFsException {
+    namespace.change(
+        request -> new FileChange.SetAttributes(request, temporary.path(), attributes, List.of()));
+  }
+
+  private FileStatus seal(FileId file, long length) throws OnceFsException {
+    if (length > 0) {
+      sealer.awaitWriterClose(file);
+    }
+    for (int seals = 1; ; seals++) {
+      sealer.sealTail(file, length);
+      FileStatus status = namespace.file(file.value());
+      if (!status.openTail() || seals == SEALS_MAX) {
+        return status;
+      }
+    }
+  }
+
+  /** Gives a complete temporary file its permissions and its name. */
+  FileInfo rename(NewFileSpec file, Temporary temporary, @Nullable Condition condition)
+      throws OnceFsException {
+    FilePermissions latest = file.overwrite() ? security.find(file.path()) : null;
+    FilePermissions wanted = latest != null ? latest : temporary.replaced();
+    if (!isBeside(temporary.path(), file)) {
+      String directory = directoryOf(file.path());
+      if (file.parents()) {
+        namespace.makeDirectory(directory, true);
+      }
+      FilePermissions above = wanted == null ? security.find(directory) : null;
+      wanted = above == null ? wanted : new FilePermissions("", above.group(), NEW_FILE_MODE);
+    }
+    if (wanted != null) {
+      security.approximate(temporary.path(), wanted);
+    }
+    return editor.change(
+        request ->
+            condition == null
+                ? new MasterRequest.Rename(request, temporary.path(), file.path(), file.overwrite())
+                : new ReplaceIf(request, file.path(), temporary.path(), condition),
+        file.path());
+  }
+
+  private static boolean isBeside(String temporary, NewFileSpec file) {
+    return directoryOf(temporary).equals(directoryOf(file.path()));
+  }
+
+  private static String directoryOf(String path) {
+    int slash = path.lastIndexOf('/');
+    return slash <= 0 ? "/" : path.substring(0, slash);
+  }
+
+  void remove(String temporary) throws OnceFsException {
+    temporaries.remove(temporary);
   }
 
   /**
@@ -133,12 +267,6 @@ final class FileUploader {
     } catch (OnceFsException failed) {
       temporaries.discard(temporary, failed);
       throw failed;
-    }
-  }
-
-  private long write(String path, InputStream content) throws IOException {
-    try (AppendStream out = appenders.at(path).create(false).open().outputStream()) {
-      return content.transferTo(out);
     }
   }
 }

@@ -99,7 +99,7 @@ public final class OnceFs implements AutoCloseable {
     TemporaryFiles temporaries = new TemporaryFiles(session, namespace, security, host.entropy());
     this.copier = new FileCopier(namespace, security, editor, temporaries);
     this.uploader =
-        new FileUploader(namespace, security, appenders, shared, editor, temporaries, sealer);
+        new FileUploader(namespace, security, appenders, editor, temporaries, sealer, host.clock());
     this.snapshots = new SnapshotClient(session, namespace);
     this.transactions = new Transactions(session, namespace, appenders);
     this.resources = resources;

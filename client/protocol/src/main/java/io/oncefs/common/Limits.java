@@ -91,6 +91,12 @@ public final class Limits {
    */
   public static final int ROUND_BYTES_PER_FILE_MAX = 256 << 10;
 
+  /**
+   * Bytes of a file whose content is sent with the request that creates it. The leading master
+   * forwards them to every replica, so larger files go to the chunkservers directly.
+   */
+  public static final int SMALL_FILE_BYTES_MAX = 256 << 10;
+
   /** Transactions of a cluster that are open or prepared. */
   public static final int TRANSACTIONS_UNDECIDED_MAX = 10_000;
 

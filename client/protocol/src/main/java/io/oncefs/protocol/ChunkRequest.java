@@ -213,6 +213,42 @@ public sealed interface ChunkRequest {
     }
   }
 
+  /**
+   * Asks a server to store a small file's only chunk, already sealed, in one write. The reply is
+   * {@link ChunkReply.Done}. No client learns of the chunk before the masters have published it.
+   *
+   * @param description names the root directory as its file, because the file has no id yet
+   */
+  @SentBy(MASTER)
+  record StoreSealed(ChunkDescription description, Slice bytes, int crc32c)
+      implements ChunkRequest {
+    @Override
+    public ChunkId chunk() {
+      return description.chunk();
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.REPLICATE;
+    }
+
+    /** Returns batch 0, which has no writers. */
+    public FirstBatch first() {
+      return new FirstBatch(description, WriterTable.EMPTY);
+    }
+
+    /** Returns batch 1, whose one record belongs to no writer. */
+    public Batch batch() {
+      return new Batch(
+          List.of(TransactionBatch.record(1, description.start(), bytes.length(), crc32c)), bytes);
+    }
+
+    /** Returns the position at which the chunk is sealed. */
+    public Position end() {
+      return batch().after(first().after(Position.ZERO));
+    }
+  }
+
   /** Asks a replica to durably refuse all further prepares, and to report its position. */
   @SentBy(MASTER)
   record Fence(ChunkId chunk) implements ChunkRequest {

@@ -3,6 +3,7 @@ package io.oncefs.protocol;
 import static io.oncefs.protocol.CallContext.Role.CLIENT;
 
 import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
@@ -72,6 +73,69 @@ public sealed interface FileChange extends MasterRequest.Change {
       implements FileChange {
     public CreateWithAttributes {
       attributes = List.copyOf(attributes);
+    }
+  }
+
+  /**
+   * Creates or replaces a file with its whole content, in one step. A replaced file goes to the
+   * trash, and the new one takes as much of its permissions as the user could set.
+   *
+   * @param contentAttribute one more attribute, which is stored as {@link
+   *     FileProperties.Attribute#boundTo} returns it; may be null
+   * @param condition what the replaced file must be; null for no condition
+   * @param content at most {@link io.oncefs.common.Limits#SMALL_FILE_BYTES_MAX} bytes. It is
+   *     refused with {@code LIMIT} if it exceeds the file's chunk size. It is never logged.
+   */
+  @SentBy(CLIENT)
+  record PutFile(
+      RequestId request,
+      String path,
+      FileOptions options,
+      boolean parents,
+      List<Attribute> attributes,
+      @Nullable Attribute contentAttribute,
+      boolean overwrite,
+      @Nullable Condition condition,
+      Slice content,
+      int crc32c)
+      implements FileChange {
+    public PutFile {
+      attributes = List.copyOf(attributes);
+    }
+
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V4;
+    }
+
+    /** Returns this request with other options. */
+    public PutFile with(FileOptions newOptions) {
+      return new PutFile(
+          request,
+          path,
+          newOptions,
+          parents,
+          attributes,
+          contentAttribute,
+          overwrite,
+          condition,
+          content,
+          crc32c);
+    }
+
+    /** Returns this request as it is logged. */
+    public PutFile withoutContent() {
+      return new PutFile(
+          request,
+          path,
+          options,
+          parents,
+          attributes,
+          contentAttribute,
+          overwrite,
+          condition,
+          Slice.EMPTY,
+          0);
     }
   }
 

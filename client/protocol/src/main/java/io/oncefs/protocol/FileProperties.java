@@ -1,6 +1,9 @@
 package io.oncefs.protocol;
 
+import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +55,21 @@ public record FileProperties(
   }
 
   /** A named value on a file or directory. */
-  public record Attribute(String name, Slice value) {}
+  public record Attribute(String name, Slice value) {
+
+    /**
+     * Returns this attribute as a statement about one version of a file. Its value then starts with
+     * the file's id, length and modification time, each in decimal and followed by a space.
+     */
+    public Attribute boundTo(FileId file, long length, long modifiedMillis) {
+      byte[] version =
+          (file.value() + " " + length + " " + modifiedMillis + " ")
+              .getBytes(StandardCharsets.UTF_8);
+      byte[] bound = Arrays.copyOf(version, version.length + value.length());
+      value.copyTo(bound, version.length);
+      return new Attribute(name, Slice.of(bound));
+    }
+  }
 
   /**
    * Says when the head of a file is trimmed. A value of 0 means no limit.

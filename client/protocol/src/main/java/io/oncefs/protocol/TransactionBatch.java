@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * Marks the batch in which a chunk stores its parts of one round of small transactions. Such a
  * batch has a single record, under a reserved writer id that never gets a row in the writer table.
- * The masters' log decides whether it commits.
+ * The masters' log decides whether it commits. The content of a small file is stored in the same
+ * form.
  */
 public final class TransactionBatch {
   /** The reserved writer id. Its sequence numbers are the LSNs of its batches. */

@@ -9,6 +9,7 @@ import io.oncefs.protocol.FileChange.CreateSnapshot;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.SetModified;
@@ -61,6 +62,19 @@ final class SampleFileMessages {
         new CreateSnapshot(ID, "/s", "/"),
         new DeleteSnapshot(ID, "/s"),
         new CreateWithAttributes(ID, "/f", SampleValues.OPTIONS, true, ATTRIBUTES),
+        new PutFile(
+            ID, "/f", SampleValues.OPTIONS, true, ATTRIBUTES, null, false, null, Slice.EMPTY, 0),
+        new PutFile(
+            ID,
+            "/f",
+            SampleValues.OPTIONS,
+            false,
+            List.of(),
+            ATTRIBUTES.get(1),
+            true,
+            new Condition(SampleValues.FILE, 7),
+            SampleValues.WINDOW,
+            -5),
         new SetAttributes(ID, "/f", ATTRIBUTES, List.of("old")),
         new SetModified(ID, "/f", -1),
         new SetReplication(ID, "/f", 4, 2),

@@ -97,6 +97,7 @@ public final class SampleMessages {
     all.add(new ChunkRequest.CommitNotice(CHUNK, MAX_LONG));
     all.add(new ChunkRequest.PrepareParts(CHUNK, MAX_LONG, Slice.of(new byte[] {1, 2}), -5));
     all.add(new ChunkRequest.CommitParts(CHUNK, MAX_LONG));
+    all.add(new ChunkRequest.StoreSealed(FIRST_CHUNK, WINDOW, -5));
     all.add(new ChunkRequest.Fence(CHUNK));
     all.add(new ChunkRequest.Sealed(CHUNK, FAR));
     all.add(new ChunkRequest.OpenChunk(NEXT_CHUNK));

@@ -12,7 +12,7 @@ import io.oncefs.master.tables.Cursor;
  * Summarizes the size of the master's state. Counts that need a scan stop at {@link #COUNT_MAX}.
  *
  * @param filesEver files and directories ever created
- * @param chunksEver chunks ever opened
+ * @param chunksEver chunk ids ever issued, including those reserved for small files
  * @param openChunks chunks that are not sealed
  * @param unconfirmedSeals replicas that have not confirmed a seal
  * @param trashed deletions that can be undone

@@ -1,6 +1,8 @@
 package io.oncefs.master.core;
 
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkPublisher;
+import io.oncefs.master.core.chunks.ChunkReservations;
 import io.oncefs.master.core.chunks.ChunkRows;
 import io.oncefs.master.core.chunks.ReplicaCommands;
 import io.oncefs.master.core.chunks.Seals;
@@ -43,6 +45,8 @@ public final class MasterState {
   private final Tails tails;
   private final ReplicaCommands replicaCommands;
   private final Seals seals;
+  private final ChunkReservations reservations;
+  private final ChunkPublisher publisher;
   private final OperationContext operations;
   private final Registration registration;
   private final Transactions transactions;
@@ -66,6 +70,8 @@ public final class MasterState {
     this.replicaCommands = new ReplicaCommands(tables, chunks, counters);
     this.operations = OperationContext.of(tables, counters, namespace);
     this.seals = new Seals(tables, chunks, namespace, tails, operations.extents(), replicaCommands);
+    this.reservations = new ChunkReservations(counters);
+    this.publisher = new ChunkPublisher(tables, chunks, namespace, replicaCommands, reservations);
     this.registration = new Registration(tables, counters);
     this.transactions = new Transactions(tables, operations, onDecision);
   }
@@ -81,22 +87,33 @@ public final class MasterState {
     long clusterTimeMillis =
         counters.raise(Counter.CLUSTER_TIME_MILLIS, entry.stamp().clusterTimeMillis());
     CommandHandler step = new CommandHandler(entry.stamp().wallMillis(), clusterTimeMillis);
-    if (!(entry.command() instanceof Command.Change command)) {
-      return new Outcome(entry.command().choose(step), false);
+    if (entry.command() instanceof Command.Change change) {
+      return applyOnce(change.change().request(), change, step);
+    } else if (entry.command() instanceof Command.PublishFile publish) {
+      Outcome outcome = applyOnce(publish.put().request(), publish, step);
+      if (!(outcome.result() instanceof Result.Blocked)) {
+        publisher.discardUnused(publish.chunk(), isFinal(outcome.result()));
+      }
+      return outcome;
     }
-    RequestId request = command.change().request();
+    return new Outcome(entry.command().choose(step), false);
+  }
+
+  private Outcome applyOnce(RequestId request, Command command, CommandHandler step) {
     Result previous = requests.find(request);
     if (previous != null) {
       return new Outcome(previous, true);
     }
     Result result = command.choose(step);
-    boolean isFinal =
-        !(result instanceof Result.Blocked)
-            && !(result instanceof Result.Refused refused && refused.code() == Code.UNAVAILABLE);
-    if (isFinal) {
-      requests.remember(request, result, clusterTimeMillis);
+    if (isFinal(result)) {
+      requests.remember(request, result, step.clusterTimeMillis);
     }
     return new Outcome(result, false);
+  }
+
+  private static boolean isFinal(Result result) {
+    return !(result instanceof Result.Blocked)
+        && !(result instanceof Result.Refused refused && refused.code() == Code.UNAVAILABLE);
   }
 
   /**
@@ -108,8 +125,8 @@ public final class MasterState {
   public void skipIdsAfterRestore(long floor) {
     chunks.ensureValidReplicaIndex();
     long first = counters.get(Counter.NEXT_CHUNK);
-    // The lost masters may have opened the planned chunks, which may then hold appended data.
-    long from = Math.min(first, tails.firstPlanned(first));
+    // The lost masters may have used the planned and the reserved ids, which may then hold data.
+    long from = Math.min(tails.firstPlanned(first), reservations.revokeAll());
     if (counters.get(Counter.SPARED_TO) == 0) {
       counters.add(Counter.SPARED_FROM, from);
     } else {
@@ -248,6 +265,17 @@ public final class MasterState {
     @Override
     public Result commitRound(Command.CommitRound command) {
       return transactions.commitRound(command, new Stamp(nowMillis, clusterTimeMillis));
+    }
+
+    @Override
+    public Result reserveChunks(Command.ReserveChunks command) {
+      return reservations.reserve(command.count());
+    }
+
+    @Override
+    public Result publishFile(Command.PublishFile command) {
+      return NamespaceOperations.publish(
+          command, publisher, operations, new Stamp(nowMillis, clusterTimeMillis));
     }
 
     @Override

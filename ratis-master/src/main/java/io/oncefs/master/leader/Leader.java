@@ -204,6 +204,10 @@ public final class Leader implements SealContext {
     }
   }
 
+  public ChunkAllocator allocator() {
+    return allocator;
+  }
+
   /** See {@link ChunkAllocator#hold}. */
   public Runnable holdTail(FileId file) {
     return allocator.hold(file);

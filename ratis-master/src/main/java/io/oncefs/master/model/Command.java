@@ -8,6 +8,7 @@ import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
@@ -332,6 +333,28 @@ public sealed interface Command {
     }
   }
 
+  /** Reserves consecutive chunk ids for the small files that the leader is going to store. */
+  record ReserveChunks(int count) implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.reserveChunks(this);
+    }
+  }
+
+  /**
+   * Applies a put whose content the leader has stored. Like a {@link Change}, it is applied once
+   * for its request id. A chunk that does not become the file's is deleted.
+   *
+   * @param put the request without its content
+   * @param user null if no permissions apply
+   */
+  record PublishFile(PutFile put, @Nullable User user, UnpublishedChunk chunk) implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.publishFile(this);
+    }
+  }
+
   /** Visits a command, with one method for each kind. */
   interface Cases<R> {
     R change(Change command);
@@ -375,5 +398,9 @@ public sealed interface Command {
     R expireTransactions(ExpireTransactions command);
 
     R commitRound(CommitRound command);
+
+    R reserveChunks(ReserveChunks command);
+
+    R publishFile(PublishFile command);
   }
 }

@@ -118,7 +118,15 @@ public final class MasterNode implements MasterService, AutoCloseable {
         new RoundCoordinator(new Round.Context(proposer, loop, views, leader, calls, replies));
     this.changes =
         new NamespaceChangeHandler(
-            proposer, loop, views, leader, levels, rounds, settings.defaults(), replies);
+            proposer,
+            loop,
+            views,
+            leader,
+            levels,
+            rounds,
+            new SmallFileWriter(proposer, loop, views, leader, calls, replies),
+            settings.defaults(),
+            replies);
     this.servers =
         new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, levels, metrics);
     this.reads = new ReadHandler(settings, host, log, views, replies);

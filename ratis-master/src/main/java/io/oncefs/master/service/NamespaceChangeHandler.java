@@ -12,6 +12,7 @@ import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.seal.SealOutcome;
+import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -45,6 +46,7 @@ final class NamespaceChangeHandler {
   private final Leader leader;
   private final FeatureLevelGate levels;
   private final RoundCoordinator rounds;
+  private final SmallFileWriter smallFiles;
   private final FileOptions defaults;
   private final ReplyFactory replies;
 
@@ -55,6 +57,7 @@ final class NamespaceChangeHandler {
       Leader leader,
       FeatureLevelGate levels,
       RoundCoordinator rounds,
+      SmallFileWriter smallFiles,
       FileOptions defaults,
       ReplyFactory replies) {
     this.proposer = proposer;
@@ -63,6 +66,7 @@ final class NamespaceChangeHandler {
     this.leader = leader;
     this.levels = levels;
     this.rounds = rounds;
+    this.smallFiles = smallFiles;
     this.defaults = defaults;
     this.replies = replies;
   }
@@ -82,6 +86,9 @@ final class NamespaceChangeHandler {
       answer.accept(new Failed(Code.INVALID, problem));
     } else if (request instanceof TransactionChange.CommitSmallTransaction commit) {
       rounds.commit(commit, user, answer);
+    } else if (change instanceof PutFile put && put.content().length() > 0) {
+      Consumer<Command> publish = command -> new PendingChange(command, answer).propose();
+      levels.require(put.level(), () -> smallFiles.store(put, user, publish, answer), answer);
     } else {
       Command.Change command = new Command.Change(change, user);
       levels.require(command.level(), new PendingChange(command, answer)::propose, answer);
@@ -89,13 +96,13 @@ final class NamespaceChangeHandler {
   }
 
   private final class PendingChange {
-    private final Command.Change command;
+    private final Command command;
     private final Consumer<MasterReply> answer;
     private final List<Runnable> holds = new ArrayList<>();
     private int sealsLeft;
     private @Nullable MasterReply failure;
 
-    PendingChange(Command.Change command, Consumer<MasterReply> answer) {
+    PendingChange(Command command, Consumer<MasterReply> answer) {
       this.command = command;
       this.answer = answer;
     }
@@ -115,7 +122,9 @@ final class NamespaceChangeHandler {
 
     private void sealAfterGrace(List<ChunkId> chunks) {
       long waitMillis =
-          command.change() instanceof CommitTransaction && proposer.isLeader()
+          command instanceof Command.Change step
+                  && step.change() instanceof CommitTransaction
+                  && proposer.isLeader()
               ? chunks.stream().mapToLong(this::graceLeftMillis).max().orElse(0)
               : 0;
       if (waitMillis > 0) {

@@ -16,6 +16,7 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ChunkRequest.Prepare;
+import io.oncefs.protocol.ChunkRequest.StoreSealed;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.TransactionBatch;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * seal at L  SEALED at 0*   SEALED         SEALED      SEALED, at its   the same
  *                                                      end only
  * copy       COPYING        -              COPYING**   COPYING, longer  -
+ * store      SEALED         refused        refused     refused          refused
  * drop       ABSENT, or FENCED at 0 where the chunk might still be opened
  * </pre>
  *
@@ -323,6 +325,33 @@ public final class Replica {
     staged = copied.at();
     writes.next().add(replay -> replay.reply(answer, Refusals.diskFull(chunk)));
     effects.persist(copied.changes(), new Effect.Reply(answer, new ChunkReply.Vote(staged)));
+  }
+
+  /**
+   * Stores a whole chunk as a copy that is sealed in the same write. The floor does not apply: its
+   * id was reserved earlier, and a request that comes late only leaves an orphan.
+   */
+  public void storeSealed(StoreSealed request, Consumer<ChunkReply> answer, Effects effects) {
+    if (state != ReplicaState.ABSENT || writes.isDropping()) {
+      effects.reply(answer, Refusals.fenced(chunk));
+      return;
+    }
+    CopiedFrame copied = new CopiedFrame(chunk, null, Position.ZERO);
+    Refused refusal =
+        copied.add(
+            new ChunkReply.Batches(Position.ZERO, request.first(), List.of(request.batch())));
+    if (refusal != null) {
+      effects.reply(answer, refusal);
+      return;
+    }
+    state = ReplicaState.SEALED;
+    description = copied.description();
+    copied.added().forEach(prefix::add);
+    staged = copied.at();
+    List<Change> changes = new ArrayList<>(copied.changes());
+    changes.add(new Change.Seal(chunk, staged));
+    writes.next().add(replay -> replay.reply(answer, Refusals.diskFull(chunk)));
+    effects.persist(changes, new Effect.Reply(answer, new ChunkReply.Done()));
   }
 
   /**

@@ -13,6 +13,9 @@ public record Permission(String owner, String group, int mode) {
   public static final int STICKY = 0x200;
   public static final int MODE_MAX = 0x3ff;
 
+  private static final int CLASS_BITS = 3;
+  private static final int CLASS_MASK = 7;
+  private static final int GROUP_AND_OTHERS = 0b111_111;
   private static final int NEW_FILE = 0b110_100_100;
   private static final int NEW_DIRECTORY = 0b111_101_101;
 
@@ -29,6 +32,21 @@ public record Permission(String owner, String group, int mode) {
   public boolean allows(User user, int bits) {
     int shift = owner.equals(user.name()) ? 6 : user.groups().contains(group) ? 3 : 0;
     return user.superuser() || ((mode >> shift) & bits) == bits;
+  }
+
+  /**
+   * Removes from the group and from others whatever would give a user more than {@code limit} does.
+   * If the groups differ, that leaves what the limit grants to both its group and others.
+   */
+  public Permission limitedBy(Permission limit) {
+    int forOthers = limit.mode & CLASS_MASK;
+    int forGroup = (limit.mode >> CLASS_BITS) & CLASS_MASK;
+    if (!group.equals(limit.group)) {
+      forOthers &= limit.group.isEmpty() ? CLASS_MASK : forGroup;
+      forGroup = forOthers;
+    }
+    return new Permission(
+        owner, group, mode & (~GROUP_AND_OTHERS | forGroup << CLASS_BITS | forOthers));
   }
 
   public boolean isSticky() {

@@ -29,6 +29,7 @@ import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.ChunkRequest.RemoveWriter;
 import io.oncefs.protocol.ChunkRequest.ReturnTurn;
 import io.oncefs.protocol.ChunkRequest.Sealed;
+import io.oncefs.protocol.ChunkRequest.StoreSealed;
 import io.oncefs.protocol.ChunkRequest.Verify;
 import io.oncefs.wire.proto.ChunkCall;
 import io.oncefs.wire.proto.CloseWriterRequest;
@@ -47,6 +48,7 @@ import io.oncefs.wire.proto.PrepareRequest;
 import io.oncefs.wire.proto.ReadRequest;
 import io.oncefs.wire.proto.RemoveWriterRequest;
 import io.oncefs.wire.proto.SealedRequest;
+import io.oncefs.wire.proto.StoreSealedRequest;
 import io.oncefs.wire.proto.VerifyRequest;
 
 /** Converts chunkserver requests to and from Protobuf. The most frequent kinds are tested first. */
@@ -80,6 +82,8 @@ public final class ChunkRequestCodec {
       call.setPrepareParts(TransactionCodec.write(parts));
     } else if (request instanceof CommitParts parts) {
       call.setCommitParts(TransactionCodec.write(parts));
+    } else if (request instanceof StoreSealed store) {
+      call.setStoreSealed(write(store));
     } else if (request instanceof OpenWriter open) {
       call.setOpenWriter(write(open));
     } else if (request instanceof CloseWriter close) {
@@ -151,6 +155,7 @@ public final class ChunkRequestCodec {
       case READ -> read(call.getRead());
       case PREPARE_PARTS -> TransactionCodec.read(call.getPrepareParts());
       case COMMIT_PARTS -> TransactionCodec.read(call.getCommitParts());
+      case STORE_SEALED -> read(call.getStoreSealed());
       case OPEN_WRITER -> read(call.getOpenWriter());
       case CLOSE_WRITER -> read(call.getCloseWriter());
       case RETURN_TURN -> AppendCodec.read(call.getReturnTurn());
@@ -209,6 +214,23 @@ public final class ChunkRequestCodec {
         FieldChecks.within(0, Limits.READ_BYTES_MAX, "read.max", read.getMax()),
         FieldChecks.notNegative("read.proven_length", read.getProvenLength()),
         FieldChecks.within(0, Integer.MAX_VALUE, "read.wait_millis", read.getWaitMillis()));
+  }
+
+  private static StoreSealedRequest write(StoreSealed store) {
+    return StoreSealedRequest.newBuilder()
+        .setDescription(ValueCodec.write(store.description()))
+        .setContent(ByteStrings.write(store.bytes()))
+        .setCrc32C(store.crc32c())
+        .build();
+  }
+
+  private static StoreSealed read(StoreSealedRequest store) {
+    FieldChecks.within(
+        1, Limits.SMALL_FILE_BYTES_MAX, "bytes of store_sealed.content", store.getContent().size());
+    return new StoreSealed(
+        ValueCodec.readChunk(1, store.hasDescription(), store.getDescription()),
+        ByteStrings.read(store.getContent()),
+        store.getCrc32C());
   }
 
   private static OpenWriterRequest write(OpenWriter open) {

@@ -11,6 +11,7 @@ import io.oncefs.protocol.FileChange.CreateSnapshot;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.SetModified;
@@ -20,6 +21,7 @@ import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileChange.Trim;
 import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.RequestId;
@@ -30,6 +32,7 @@ import io.oncefs.wire.proto.CreateWithAttributesProto;
 import io.oncefs.wire.proto.DeleteIfProto;
 import io.oncefs.wire.proto.FileChangeRequest;
 import io.oncefs.wire.proto.FileChangeRequest.ChangeCase;
+import io.oncefs.wire.proto.PutFileProto;
 import io.oncefs.wire.proto.ReplaceIfProto;
 import io.oncefs.wire.proto.RequestIdProto;
 import io.oncefs.wire.proto.SetAttributesProto;
@@ -123,6 +126,11 @@ final class FileChangeCodec {
                       FileCodec.read(from.getCreate().getOptions()),
                       from.getCreate().getParents(),
                       PropertiesCodec.read(from.getCreate().getAttributesList()))),
+          new Codec<>(
+              PutFile.class,
+              ChangeCase.PUT,
+              (change, to) -> to.setPut(write(change)),
+              (request, path, from) -> read(request, path, from.getPut())),
           new Codec<>(
               SetAttributes.class,
               ChangeCase.SET_ATTRIBUTES,
@@ -225,6 +233,42 @@ final class FileChangeCodec {
       throw new IllegalArgumentException("the change is missing or newer than this process");
     }
     return codec.reader().read(request, FieldChecks.path(from.getPath()), from);
+  }
+
+  private static PutFileProto write(PutFile put) {
+    PutFileProto.Builder to =
+        PutFileProto.newBuilder()
+            .setOverwrite(put.overwrite())
+            .setContent(ByteStrings.write(put.content()))
+            .setCrc32C(put.crc32c());
+    to.getFileBuilder()
+        .setOptions(FileCodec.write(put.options()))
+        .setParents(put.parents())
+        .addAllAttributes(PropertiesCodec.write(put.attributes()));
+    Attribute attribute = put.contentAttribute();
+    if (attribute != null) {
+      to.setContentAttribute(PropertiesCodec.write(List.of(attribute)).get(0));
+    }
+    Condition condition = put.condition();
+    return (condition == null ? to : to.setCondition(write(condition))).build();
+  }
+
+  private static PutFile read(RequestId request, String path, PutFileProto from) {
+    FieldChecks.within(
+        0, Limits.SMALL_FILE_BYTES_MAX, "bytes of put.content", from.getContent().size());
+    return new PutFile(
+        request,
+        path,
+        FileCodec.read(from.getFile().getOptions()),
+        from.getFile().getParents(),
+        PropertiesCodec.read(from.getFile().getAttributesList()),
+        from.hasContentAttribute()
+            ? PropertiesCodec.read(List.of(from.getContentAttribute())).get(0)
+            : null,
+        from.getOverwrite(),
+        from.hasCondition() ? read(from.getCondition()) : null,
+        ByteStrings.read(from.getContent()),
+        from.getCrc32C());
   }
 
   private static SetRetentionProto write(@Nullable Retention retention) {

@@ -11,20 +11,26 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.Appender;
+import io.oncefs.client.FileBuilder;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.Identity;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Retention;
 import io.oncefs.client.Transaction;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
 import io.oncefs.permissions.Operation;
 import io.oncefs.permissions.PermissionCheck;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -278,5 +284,38 @@ class PermissionsTest {
             .filter(line -> line.contains("/audit/a"))
             .map(line -> line.replaceAll(" from=\"127.0.0.1:\\d+\"", ""))
             .toList());
+  }
+
+  /** The masters set the permissions of a small file, and the client those of a large one. */
+  @Test
+  void smallAndLargePutsTakeOverTheSamePermissions() throws IOException {
+    CLUSTER.give("/puts", "keeper", mode("777"));
+    CLUSTER.admin.chown("/puts", "", "staff");
+    List<OnceFs> users = List.of(CLUSTER.admin, CLUSTER.user("in", "dev"), CLUSTER.user("out"));
+    Random random = new Random(1);
+    for (int round = 0; round < 12; round++) {
+      FilePermissions old =
+          new FilePermissions(
+              List.of("in", "keeper").get(random.nextInt(2)),
+              List.of("dev", "staff").get(random.nextInt(2)),
+              random.nextInt(mode("1000")));
+      List<FilePermissions> results = new ArrayList<>();
+      for (int length : new int[] {1, Limits.SMALL_FILE_BYTES_MAX + 1}) {
+        String path = "/puts/" + round + "-" + length;
+        CLUSTER.admin.create(path);
+        CLUSTER.admin.setPermissions(path, old);
+        users
+            .get(round % users.size())
+            .newFile(path)
+            .overwrite(true)
+            .put(new ByteArrayInputStream(new byte[length]));
+        results.add(CLUSTER.admin.permissions(path));
+      }
+      assertEquals(results.get(1), results.get(0), "round " + round + ", replacing " + old);
+    }
+    CLUSTER.admin.chmod("/puts", mode("1777"));
+    FileBuilder ofAnother = users.get(2).newFile("/puts/0-1").overwrite(true);
+    assertThrows(
+        PermissionDenied.class, () -> ofAnother.put(new ByteArrayInputStream(new byte[1])));
   }
 }

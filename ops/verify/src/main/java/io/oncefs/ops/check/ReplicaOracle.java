@@ -35,7 +35,10 @@ public final class ReplicaOracle {
   public void committed(StoreId store, WriteUnit unit) {
     for (Change each : unit.changes()) {
       if (each instanceof Change.Create create) {
-        created(store, create);
+        created(store, create.first(), create.after());
+      } else if (each instanceof Change.BeginCopy copy && isUnknown(copy.first().chunk().chunk())) {
+        // The chunk of a small file starts as a copy on every replica.
+        created(store, copy.first(), copy.after());
       } else if (each instanceof Change.Append append) {
         appended(store, append);
       } else if (each instanceof Change.Seal seal) {
@@ -44,16 +47,21 @@ public final class ReplicaOracle {
     }
   }
 
-  private void created(StoreId store, Change.Create create) {
-    ChunkDescription description = create.first().chunk();
+  private boolean isUnknown(ChunkId chunk) {
+    ChunkHistory history = chunks.get(chunk);
+    return history == null || history.first == null;
+  }
+
+  private void created(StoreId store, FirstBatch first, Position after) {
+    ChunkDescription description = first.chunk();
     ChunkHistory history = chunks.computeIfAbsent(description.chunk(), chunk -> new ChunkHistory());
-    history.recordBatch(description.chunk(), Position.ZERO, create.after());
+    history.recordBatch(description.chunk(), Position.ZERO, after);
     if (history.first == null) {
-      history.first = create.first();
-      history.epochs.begin(create.first().writers());
-      WriterTableOracle.check(create.first(), this::history);
+      history.first = first;
+      history.epochs.begin(first.writers());
+      WriterTableOracle.check(first, this::history);
     }
-    history.durableLsn.put(store, create.after().lsn());
+    history.durableLsn.put(store, after.lsn());
   }
 
   private void appended(StoreId store, Change.Append append) {

@@ -203,6 +203,9 @@ public final class ReplicaCommands {
           && !spared
           && !index.isPlanned(each)
           && (row == null || (!row.isOpen() && !row.isReplica(command.store())))) {
+        if (row == null) {
+          new ChunkReservations(counters).revoke(each);
+        }
         drop(new ReplicaKey(command.store(), each.value()));
         rows++;
       }

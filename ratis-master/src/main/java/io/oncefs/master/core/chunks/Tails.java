@@ -212,14 +212,20 @@ public final class Tails {
    * @param detail why there are not more, starting with a comma; empty if that is unknown
    */
   public static Refused tooFewServers(FileRow file, int available, String detail) {
+    return tooFewServers(file.id().toString(), file.options(), available, detail);
+  }
+
+  /** Like the other method, for a file that may not exist yet. */
+  public static Refused tooFewServers(
+      String file, FileOptions options, int available, String detail) {
     return new Refused(
         Code.UNAVAILABLE,
         "too few chunkservers: "
-            + file.id()
+            + file
             + " needs at least "
-            + file.options().minimumReplicas()
+            + options.minimumReplicas()
             + " (replication "
-            + file.options().replication()
+            + options.replication()
             + "), "
             + available
             + " can take a replica now"

@@ -21,6 +21,7 @@ import io.oncefs.protocol.FileChange.CreateSnapshot;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.SetModified;
@@ -65,6 +66,7 @@ final class ChangeAccess {
   static {
     simple(CreateFile.class, (c, check) -> check.create(c.path()));
     simple(CreateWithAttributes.class, (c, check) -> check.create(c.path()));
+    simple(PutFile.class, ChangeAccess::put);
     simple(MakeDirectory.class, (c, check) -> check.create(c.path()));
     simple(Rename.class, ChangeAccess::rename);
     simple(ReplaceIf.class, (c, check) -> check.remove(c.source()).remove(c.path()));
@@ -129,6 +131,11 @@ final class ChangeAccess {
     if (change.replace()) {
       check.remove(change.to());
     }
+  }
+
+  static AccessCheck put(PutFile change, AccessCheck check) {
+    check.create(change.path());
+    return change.overwrite() ? check.remove(change.path()) : check;
   }
 
   private static void concat(Concat change, AccessCheck check) {

@@ -1,6 +1,11 @@
 package io.oncefs.master.core.operations;
 
+import io.oncefs.master.core.access.AccessCheck;
+import io.oncefs.master.core.chunks.ChunkPublisher;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
@@ -14,6 +19,7 @@ import io.oncefs.protocol.FileChange.CreateSnapshot;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.SetModified;
@@ -58,6 +64,7 @@ public final class NamespaceOperations {
           row(CreateSnapshot.class, new CreateSnapshotOperation()),
           row(DeleteSnapshot.class, new DeleteSnapshotOperation()),
           row(CreateWithAttributes.class, new CreateWithAttributesOperation()),
+          row(PutFile.class, new PutFileOperation(null)),
           row(SetAttributes.class, new SetAttributesOperation()),
           row(SetModified.class, new SetModifiedOperation()),
           row(SetReplication.class, new SetReplicationOperation()),
@@ -107,6 +114,30 @@ public final class NamespaceOperations {
   /** Applies a logged change if its user, where it has one, has the permissions for it. */
   public static Result apply(
       Change change, @Nullable User user, OperationContext context, Stamp now) {
+    return apply(of(change), change, user, context, now);
+  }
+
+  /** Applies a put whose content is in a chunk, like any other change. */
+  public static Result publish(
+      Command.PublishFile command, ChunkPublisher publisher, OperationContext context, Stamp now) {
+    PutFileOperation operation =
+        new PutFileOperation(new PutFileOperation.Content(command.chunk(), publisher));
+    return apply(operation, command.put(), command.user(), context, now);
+  }
+
+  /** Returns whether the path and the permissions allow a valid put in these tables. */
+  public static boolean allows(RowSource rows, PutFile put, @Nullable User user) {
+    return (user == null || ChangeAccess.put(put, new AccessCheck(rows, user)).refusal() == null)
+        && PutFileOperation.refusalAt(new FileTree(rows).walk(new FilePath(put.path())), put)
+            == null;
+  }
+
+  private static <C extends Change> Result apply(
+      NamespaceOperation<C> operation,
+      C change,
+      @Nullable User user,
+      OperationContext context,
+      Stamp now) {
     if (user != null) {
       context.counters().raiseTo(FeatureLevel.V3);
       Refused denied = ChangeAccess.refusal(change, user, context.namespace());
@@ -114,17 +145,21 @@ public final class NamespaceOperations {
         return denied;
       }
     } else if (!context.counters().supports(FeatureLevel.V3)) {
-      return apply(change, context, now);
+      return apply(operation, change, context, now);
     }
     long firstId = context.counters().get(Counter.NEXT_FILE);
-    Result result = apply(change, context.as(user), now);
+    Result result = apply(operation, change, context.as(user), now);
     NewFileOwners.assign(change, user, firstId, context);
     return result;
   }
 
   /** Applies a logged change without checking permissions. */
   public static Result apply(Change change, OperationContext context, Stamp now) {
-    NamespaceOperation<Change> operation = of(change);
+    return apply(of(change), change, context, now);
+  }
+
+  private static <C extends Change> Result apply(
+      NamespaceOperation<C> operation, C change, OperationContext context, Stamp now) {
     if (change instanceof FileChange) {
       context.counters().raiseTo(FeatureLevel.V2);
     } else if (!context.counters().supports(FeatureLevel.V2)) {

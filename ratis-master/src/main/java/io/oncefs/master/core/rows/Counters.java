@@ -47,6 +47,9 @@ public final class Counters {
     /** The next id of a file or a transaction; 1 is the root. */
     NEXT_FILE("next-file", 2),
     NEXT_CHUNK("next-chunk", 1),
+    /** A chunk can be published only under an id from this one up to {@link #RESERVED_TO}. */
+    RESERVED_FROM("reserved-from", 0),
+    RESERVED_TO("reserved-to", 0),
     /** The next number of a copy or delete order. */
     NEXT_ORDER("next-order", 1),
     NEXT_DELETION("next-deletion", 1),

@@ -13,6 +13,7 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
@@ -24,6 +25,7 @@ import io.oncefs.master.policy.PlacementAffinity;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.OpenTail;
@@ -191,7 +193,19 @@ public final class ChunkAllocator {
         : null;
   }
 
-  private String describeFullServers(long chunkBytes) {
+  /** Chooses chunkservers for the sealed chunk of a small file. They may be fewer than it needs. */
+  public List<ReplicaLocation> placeSealed(FileOptions options) {
+    return views.read(
+        rows -> {
+          Registry registry = new Registry(rows);
+          return serverLoad.chooseForSealed(rows, options).stream()
+              .map(each -> registry.locate(new Replica(each.store(), each.generation())))
+              .toList();
+        });
+  }
+
+  /** Says how many chunkservers lack space, starting with a comma. It is empty if none does. */
+  public String describeFullServers(long chunkBytes) {
     long full =
         views.read(serverLoad::live).stream().filter(each -> !each.hasRoom(chunkBytes)).count();
     return full == 0

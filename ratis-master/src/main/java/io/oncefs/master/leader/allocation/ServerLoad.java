@@ -15,7 +15,9 @@ import io.oncefs.master.policy.HeartbeatReport;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.policy.Placement;
 import io.oncefs.master.policy.Placement.Target;
+import io.oncefs.master.policy.PlacementAffinity;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.FileOptions;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.Entropy;
 import java.util.ArrayList;
@@ -105,6 +107,28 @@ public final class ServerLoad {
   List<Candidate> choose(
       RowSource rows, FileId file, List<StoreId> from, Placement.Request request) {
     pendingPlacements.drop(file);
+    List<Candidate> chosen = choose(rows, request);
+    pendingPlacements.add(
+        file, chosen.stream().map(Candidate::store).toList(), from, clock.nanos());
+    return chosen;
+  }
+
+  /**
+   * Chooses chunkservers for a chunk that is stored sealed. It adds no load, so they are chosen at
+   * random.
+   */
+  List<Candidate> chooseForSealed(RowSource rows, FileOptions options) {
+    return choose(
+        rows,
+        new Placement.Request(
+            options.replication(),
+            options.minimumReplicas(),
+            options.chunkBytes(),
+            null,
+            PlacementAffinity.of(entropy.nextId())));
+  }
+
+  private List<Candidate> choose(RowSource rows, Placement.Request request) {
     List<Target> live = live(rows);
     if (Placement.chunkservers(live.stream().filter(each -> isEligible(each, request)))
         < request.minimum()) {
@@ -114,10 +138,7 @@ public final class ServerLoad {
               adminState ->
                   adminState.acceptsNewReplicas() || adminState == AdminState.MAINTENANCE);
     }
-    List<Candidate> chosen = Placement.choose(live, request, entropy.nextLong());
-    pendingPlacements.add(
-        file, chosen.stream().map(Candidate::store).toList(), from, clock.nanos());
-    return chosen;
+    return Placement.choose(live, request, entropy.nextLong());
   }
 
   private static boolean isEligible(Target target, Placement.Request request) {

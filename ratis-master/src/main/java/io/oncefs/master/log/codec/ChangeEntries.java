@@ -1,8 +1,11 @@
 package io.oncefs.master.log.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.oncefs.common.ChunkId;
 import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Command;
+import io.oncefs.master.model.UnpublishedChunk;
+import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.MasterRequest.Change;
 import io.oncefs.protocol.MasterRequest.CreateFile;
 import io.oncefs.protocol.MasterRequest.Delete;
@@ -82,6 +85,28 @@ final class ChangeEntries {
 
   static Command read(Entries.UserChange from) throws InvalidProtocolBufferException {
     return new Command.Change(NamespaceChangeCodec.decode(from.getChange()), readUser(from));
+  }
+
+  static Entries.PublishFile write(Command.PublishFile from) {
+    UnpublishedChunk chunk = from.chunk();
+    Entries.PublishFile.Builder to =
+        Entries.PublishFile.newBuilder()
+            .setPut(NamespaceChangeCodec.encode(from.put()))
+            .setChunk(chunk.id().value())
+            .setEnd(Part.write(chunk.end()))
+            .addAllReplicas(chunk.replicas().stream().map(Part::write).toList());
+    User user = from.user();
+    return (user == null ? to : to.setUser(write(user))).build();
+  }
+
+  static Command read(Entries.PublishFile from) throws InvalidProtocolBufferException {
+    return new Command.PublishFile(
+        (PutFile) NamespaceChangeCodec.decode(from.getPut()),
+        from.hasUser() ? readUser(from.getUser()) : null,
+        new UnpublishedChunk(
+            new ChunkId(from.getChunk()),
+            Part.read(from.getEnd()),
+            from.getReplicasList().stream().map(Part::readCandidate).toList()));
   }
 
   static User readUser(Entries.UserChange from) {

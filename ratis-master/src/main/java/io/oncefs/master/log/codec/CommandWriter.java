@@ -68,6 +68,16 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   }
 
   @Override
+  public Entries.Entry.Builder reserveChunks(Command.ReserveChunks from) {
+    return entry.setReserveChunks(from.count());
+  }
+
+  @Override
+  public Entries.Entry.Builder publishFile(Command.PublishFile from) {
+    return entry.setPublishFile(ChangeEntries.write(from));
+  }
+
+  @Override
   public Entries.Entry.Builder planChunk(Command.PlanChunk from) {
     return entry.setPlanChunk(Entries.PlanChunk.newBuilder().setBehind(from.predecessor().value()));
   }

@@ -87,6 +87,8 @@ public final class EntryCodec {
       case EXPIRE_TRANSACTIONS ->
           new Command.ExpireTransactions(entry.getExpireTransactions().getRows());
       case COMMIT_ROUND -> RoundCodec.read(entry.getCommitRound());
+      case RESERVE_CHUNKS -> new Command.ReserveChunks(entry.getReserveChunks());
+      case PUBLISH_FILE -> ChangeEntries.read(entry.getPublishFile());
       case COMMAND_NOT_SET ->
           throw new InvariantBroken(
               "the Raft log contains an unknown command, written by a newer master: start this"

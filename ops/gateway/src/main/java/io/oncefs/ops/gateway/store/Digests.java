@@ -50,8 +50,12 @@ public record Digests(String etag, String algorithm, String checksum) {
 
   /** Stores them with a file that no one else is changing. */
   void store(OnceFs fs, FileInfo file) throws OnceFsException {
-    String text = versionOf(file) + etag + " " + algorithm + " " + checksum;
-    fs.setAttribute(file.path(), ATTRIBUTE, text.getBytes(UTF_8));
+    fs.setAttribute(file.path(), ATTRIBUTE, (versionOf(file) + text()).getBytes(UTF_8));
+  }
+
+  /** Returns the part of the attribute that follows the version of the file. */
+  String text() {
+    return etag + " " + algorithm + " " + checksum;
   }
 
   private static String versionOf(FileInfo file) {

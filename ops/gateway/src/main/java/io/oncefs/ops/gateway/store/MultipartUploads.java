@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
+import io.oncefs.client.FileUpload;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -151,12 +152,11 @@ public final class MultipartUploads {
     String part = directory(upload.id()) + "/" + number;
     PartQuotas quotas = new PartQuotas(fs, upload.object());
     quotas.require(this::bytesByTarget, part, content.length());
-    String staged = staging.write(content, Map.of()).path();
-    try {
-      fs.replace(staged, part);
-    } catch (OnceFsException failed) {
-      staging.discard(staged);
-      throw failed instanceof NotFound ? missing() : failed;
+    try (FileUpload file = staging.upload(part, content, Map.of(), true)) {
+      Staging.write(file, content);
+      file.publish();
+    } catch (NotFound ended) {
+      throw missing();
     }
     try {
       // Parts that arrive together have each passed the first check without the others.

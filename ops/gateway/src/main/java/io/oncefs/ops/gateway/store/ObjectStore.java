@@ -4,6 +4,7 @@ import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.FileCondition;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
+import io.oncefs.client.FileUpload;
 import io.oncefs.client.IsADirectory;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
@@ -11,6 +12,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadChannel;
+import io.oncefs.common.Limits;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.List;
@@ -119,16 +121,44 @@ public final class ObjectStore {
   public Digests put(
       ObjectPath object, Content content, Map<String, String> headers, Preconditions conditions)
       throws IOException {
-    checkWritable(object, conditions);
+    // Small content is published by one request, which the masters check anyway.
+    if (object.isDirectory()
+        || content.length() > Limits.SMALL_FILE_BYTES_MAX
+        || !conditions.equals(Preconditions.NONE)) {
+      checkWritable(object, conditions);
+    }
     if (object.isDirectory()) {
       if (content.length() > 0 || content.read() != -1) {
         throw directoryWithContent();
       }
       withParent(object, () -> directories.mark(object, headers));
     } else {
-      publish(staging.write(content, headers).path(), object, conditions);
+      putFile(object, content, headers, conditions);
     }
     return content.digests();
+  }
+
+  private void putFile(
+      ObjectPath object, Content content, Map<String, String> headers, Preconditions conditions)
+      throws IOException {
+    boolean overwrite = conditions.ifMatch() != null || conditions.ifNoneMatch() == null;
+    try (FileUpload upload = staging.upload(object.path(), content, headers, overwrite)) {
+      Staging.write(upload, content);
+      withParent(
+          object,
+          () -> {
+            if (conditions.ifMatch() == null) {
+              upload.publish();
+            } else {
+              upload.publish(matching(object, conditions));
+            }
+          });
+    } catch (AlreadyExists exists) {
+      throw taken(object);
+    } catch (NotADirectory belowAFile) {
+      new Buckets(caller).require(object);
+      throw belowAFile;
+    }
   }
 
   static S3Error directoryWithContent() {
@@ -136,12 +166,10 @@ public final class ObjectStore {
         Code.InvalidArgument, "A key that ends with a slash is a directory, and has no content.");
   }
 
-  /** Moves a staged file to its key if the conditions hold, and otherwise discards it. */
-  void publish(String staged, ObjectPath object, Preconditions conditions) throws IOException {
-    publish(staged, object, conditions, List.of());
-  }
-
-  /** Publishes a copy, which gives no other user more than any of its sources does. */
+  /**
+   * Moves a staged copy to its key if the conditions hold, and otherwise discards it. It gives no
+   * other user more than any of its sources does.
+   */
   void publish(
       String staged, ObjectPath object, Preconditions conditions, List<FilePermissions> sources)
       throws IOException {
@@ -156,21 +184,30 @@ public final class ObjectStore {
 
   private void move(String staged, ObjectPath object, Preconditions conditions) throws IOException {
     if (conditions.ifMatch() != null) {
-      ObjectInfo current = head(object);
-      conditions.require(current);
-      fs.replace(staged, object.path(), unchanged(current.file()));
+      fs.replace(staged, object.path(), matching(object, conditions));
     } else if (conditions.ifNoneMatch() == null) {
       fs.replace(staged, object.path());
     } else {
       try {
         fs.rename(staged, object.path());
-      } catch (AlreadyExists taken) {
-        if (fs.stat(object.path()).directory()) {
-          throw new IsADirectory(object.path() + " is a directory");
-        }
-        throw Preconditions.failed();
+      } catch (AlreadyExists exists) {
+        throw taken(object);
       }
     }
+  }
+
+  /** Checks the conditions against the current object, and returns the condition that it stays. */
+  private FileCondition matching(ObjectPath object, Preconditions conditions) throws IOException {
+    ObjectInfo current = head(object);
+    conditions.require(current);
+    return unchanged(current.file());
+  }
+
+  /** Returns the failure of a request that found its key's path in use. */
+  private IOException taken(ObjectPath object) throws OnceFsException {
+    return fs.stat(object.path()).directory()
+        ? new IsADirectory(object.path() + " is a directory")
+        : Preconditions.failed();
   }
 
   private static FileCondition unchanged(FileInfo file) {

@@ -1,9 +1,13 @@
 package io.oncefs.ops.gateway.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.FileUpload;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.Trimmed;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.runtime.Entropy;
@@ -44,27 +48,39 @@ public final class Staging {
     return directory + "/new-" + newId();
   }
 
-  /** Stores content with its headers and digests. The caller moves or discards the file. */
-  FileInfo write(Content content, Map<String, String> headers) throws IOException {
-    String path = newPath();
-    FileInfo file = ObjectInfo.withHeaders(fs.newFile(path), headers).put(content);
+  /**
+   * Begins to replace or create a file with content, its headers and its digests. Its directory
+   * must exist.
+   */
+  FileUpload upload(String path, Content content, Map<String, String> headers, boolean overwrite) {
+    return ObjectInfo.withHeaders(fs.newFile(path), headers)
+        .contentAttribute(Digests.ATTRIBUTE, () -> content.digests().text().getBytes(UTF_8))
+        .temporaryPath(newPath())
+        .parents(false)
+        .overwrite(overwrite)
+        .upload();
+  }
+
+  /** Reads the content of such an upload. */
+  static void write(FileUpload upload, Content content) throws IOException {
     try {
-      requireWhole(file, content.length());
-      content.digests().store(fs, file);
-      return file;
-    } catch (IOException failed) {
-      discard(path);
-      throw failed;
+      upload.write(content);
+    } catch (Trimmed byRetention) {
+      throw trimmed();
     }
   }
 
   /** A retention on the root directory also trims staged files. */
   static void requireWhole(FileInfo file, long length) throws S3Error {
     if (file.firstOffset() > 0 || file.length() != length) {
-      throw new S3Error(
-          Code.InvalidRequest,
-          "A retention has trimmed the upload. Exempt " + AccessKeys.HOME + " from it.");
+      throw trimmed();
     }
+  }
+
+  private static S3Error trimmed() {
+    return new S3Error(
+        Code.InvalidRequest,
+        "A retention has trimmed the upload. Exempt " + AccessKeys.HOME + " from it.");
   }
 
   /** Frees a staged file or directory. If that fails, it expires later. */

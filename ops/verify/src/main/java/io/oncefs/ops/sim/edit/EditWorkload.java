@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Runs editors, transactions, writers, readers and tailers on a few shared paths, and checks the
- * outcome against {@link FileSystemModel}.
+ * Runs editors, transactions, puts, writers, readers and tailers on a few shared paths, and checks
+ * the outcome against {@link FileSystemModel}.
  */
 public final class EditWorkload extends ActorWorkload {
   private static final String SNAPSHOTS = "/snapshots";
@@ -65,6 +65,7 @@ public final class EditWorkload extends ActorWorkload {
     return List.of(
         new Editor(this, client),
         new Transactor(this, client),
+        new Uploader(this, client),
         new EditedFileWriter(this, client, "writer-" + index),
         new EditedFileWriter(this, client, null),
         new EditedFileReader(this, client, false),

@@ -3,10 +3,16 @@ package io.oncefs.ops.sim.edit;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.common.StoreId;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.UnpublishedChunk;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.CoverageCounts;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileChange;
@@ -17,6 +23,7 @@ import io.oncefs.protocol.FileChange.CreateSnapshot;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetQuota;
 import io.oncefs.protocol.FileChange.SetRetention;
@@ -31,13 +38,17 @@ import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
+import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionStatus;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -63,9 +74,13 @@ final class FileSystemModel {
   /** What each transaction appends to every one of its files. */
   final Map<Long, byte[]> staged = new HashMap<>();
 
+  /** The content of each put that has not been applied. */
+  final Map<RequestId, byte[]> uploads = new HashMap<>();
+
   boolean hadQuota;
 
   private final Map<FileId, ModelFile> byId = new HashMap<>();
+  private final Set<ReplicaKey> orphans = new HashSet<>();
   private final SimCluster cluster;
   private final Consumer<String> anomalies;
   private @Nullable Quota quota;
@@ -90,6 +105,13 @@ final class FileSystemModel {
   }
 
   void logged(Command command, Outcome outcome) {
+    if (command instanceof Command.PublishFile publish) {
+      checkReplicas(publish, outcome);
+      logged(new Command.Change(publish.put()), outcome);
+      return;
+    } else if (command instanceof Command.DropOrphans drop) {
+      drop.chunks().forEach(each -> orphans.add(new ReplicaKey(drop.store(), each.value())));
+    }
     Result result = outcome.result();
     if (result instanceof Result.Decided decided) {
       if (decided.first()) {
@@ -125,6 +147,44 @@ final class FileSystemModel {
         checkQuota(before, change);
       }
     }
+  }
+
+  /** Checks that the replicas of a published chunk are durable, and that none is being deleted. */
+  private void checkReplicas(Command.PublishFile publish, Outcome outcome) {
+    UnpublishedChunk chunk = publish.chunk();
+    List<StoreId> stores = chunk.replicas().stream().map(Candidate::store).toList();
+    boolean dropped =
+        stores.stream()
+            .anyMatch(each -> orphans.contains(new ReplicaKey(each, chunk.id().value())));
+    CoverageCounts counts = cluster.coverage().counts();
+    if (outcome.repeated()) {
+      counts.hit(CoverageProbe.PUT_REPEATED);
+    } else if (outcome.result() instanceof Result.Entry) {
+      require(!dropped, chunk, "was published after its deletion had been ordered");
+      require(
+          stores.size() >= publish.put().options().minimumReplicas(),
+          chunk,
+          "has too few replicas");
+      cluster.oracle.logged(chunk.id(), chunk.end(), stores);
+      if (stores.size() < publish.put().options().replication()) {
+        counts.hit(CoverageProbe.PUT_UNDER_REPLICATED);
+      }
+    } else if (dropped) {
+      counts.hit(CoverageProbe.PUT_TAKEN_FOR_ORPHAN);
+    }
+  }
+
+  private void put(PutFile put, @Nullable FileStatus status) {
+    byte[] bytes = uploads.remove(put.request());
+    Condition condition = put.condition();
+    require(bytes != null, put, "was applied twice");
+    require(condition == null || meets(put.path(), condition), put, "does not meet its condition");
+    if (put.overwrite() && byPath.containsKey(put.path())) {
+      remove(put.path());
+    }
+    ModelFile file = new ModelFile();
+    file.bytes = bytes == null ? file.bytes : bytes;
+    add(status, file);
   }
 
   private void committed(TransactionStatus transaction) {
@@ -278,6 +338,8 @@ final class FileSystemModel {
   private void changed(MasterRequest.Change change, @Nullable FileStatus status) {
     if (change instanceof CreateWithAttributes) {
       add(status, new ModelFile());
+    } else if (change instanceof PutFile put) {
+      put(put, status);
     } else if (change instanceof Truncate truncate) {
       ModelFile file = sealedAndWritable(truncate.path());
       require(
@@ -372,8 +434,14 @@ final class FileSystemModel {
         switch (refused.code()) {
           case FINISHED -> file != null && file.finished;
           case QUOTA_EXCEEDED -> quota != null;
+          case ALREADY_EXISTS ->
+              !(change instanceof PutFile put) || (file != null && !put.overwrite());
           case PRECONDITION_FAILED ->
-              (change instanceof DeleteIf delete && !meets(delete.path(), delete.condition()))
+              (change instanceof PutFile put
+                      && put.condition() != null
+                      && !meets(put.path(), put.condition()))
+                  || (change instanceof DeleteIf delete
+                      && !meets(delete.path(), delete.condition()))
                   || (change instanceof ReplaceIf replace
                       && !meets(replace.path(), replace.condition()));
           case INVALID ->

@@ -1,10 +1,11 @@
 package io.oncefs.ops.cli.file.copy;
 
 import io.oncefs.client.Appender;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.FileUpload;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
-import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -17,7 +18,6 @@ import io.oncefs.ops.cli.file.Destination;
 import io.oncefs.ops.cli.file.Operands;
 import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
 import io.oncefs.ops.cli.file.transfer.NewFile;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.transfer.Upload;
@@ -29,6 +29,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -209,34 +211,21 @@ public final class PutCommand implements Callable<Integer> {
                 new UploadedPrefix.Remedies(overwriteCommand(), newPathCommand(name)))) {
       Upload upload = Upload.stream(appender, in, stored, progress);
       upload.requireLength(fs, path, stored);
+      // The last record may have filled its chunk, whose primary then opens another one.
+      FileInfo file = fs.stat(path);
+      fs.seal(file.id());
+      fs.seal(file.id());
       return upload;
     }
   }
 
-  /** Uploads under a temporary name and then renames, so that no reader sees a partial file. */
   private Upload uploadAtomically(OnceFs fs, InputStream in, NewFile newFile, Progress progress)
-      throws IOException, CommandFailure {
-    TemporaryUpload temporary = TemporaryUpload.create(fs, path, newFile, options::say);
-    try {
-      Upload upload = Upload.fill(fs, temporary.path(), in, progress);
-      if (isUnderQuota(fs, path)) {
-        // This seals the last chunk, which the quota would otherwise charge at its capacity.
-        fs.truncate(temporary.path(), upload.length());
-      }
-      temporary.complete(force);
-      return upload;
-    } catch (IOException | CommandFailure | RuntimeException failed) {
-      temporary.discard(failed);
-      throw failed;
-    }
-  }
-
-  private static boolean isUnderQuota(OnceFs fs, String path) throws OnceFsException {
-    if (path.equals("/")) {
-      return false;
-    }
-    String parent = ClusterPath.parent(path);
-    return OptionalRequest.attempt(() -> fs.quota(parent).isPresent()).orElse(false)
-        || isUnderQuota(fs, parent);
+      throws IOException {
+    MessageDigest digest = Streams.sha256();
+    FileUpload upload = newFile.at(fs, path).overwrite(force).upload();
+    FileInfo file =
+        new TemporaryUpload(upload, path, options::say)
+            .put(new DigestInputStream(Streams.reporting(in, progress), digest));
+    return Upload.of(file, digest);
   }
 }

@@ -19,17 +19,18 @@ public record NewFile(FileSettings settings, Map<String, String> attributes) {
   private static final int READ_BY_ALL = 0b000_100_100;
   private static final int PRIVATE = 0b110_000_000;
 
+  /** Returns the builder of such a file. */
+  public FileBuilder at(OnceFs fs, String path) {
+    FileBuilder file = fs.newFile(path).settings(settings);
+    attributes.forEach((name, value) -> file.attribute(name, value.getBytes(UTF_8)));
+    return file;
+  }
+
   /**
    * Creates an empty file and its parents. Without attributes, masters of every release can do it.
    */
   public void create(OnceFs fs, String path) throws OnceFsException {
-    if (attributes.isEmpty()) {
-      fs.create(path, settings);
-    } else {
-      FileBuilder file = fs.newFile(path).settings(settings);
-      attributes.forEach((name, value) -> file.attribute(name, value.getBytes(UTF_8)));
-      file.create();
-    }
+    at(fs, path).create();
   }
 
   /**

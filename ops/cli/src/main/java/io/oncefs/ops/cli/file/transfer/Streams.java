@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.file.transfer;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Progress;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -40,6 +41,25 @@ public final class Streams {
       }
       return bytes;
     }
+  }
+
+  /** Returns a stream that reports the bytes that are read from it. */
+  public static InputStream reporting(InputStream in, Progress progress) {
+    return new FilterInputStream(in) {
+      @Override
+      public int read() throws IOException {
+        int read = in.read();
+        progress.step(read < 0 ? 0 : 1);
+        return read;
+      }
+
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int read = in.read(target, offset, length);
+        progress.step(Math.max(0, read));
+        return read;
+      }
+    };
   }
 
   public static MessageDigest sha256() {

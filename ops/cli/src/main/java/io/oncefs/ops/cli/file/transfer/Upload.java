@@ -31,6 +31,13 @@ public record Upload(long length, long records, long resumedAt, String sha256) {
     return (int) Math.min(RECORD_BYTES_MAX, file.chunkBytes());
   }
 
+  /** Describes an atomic put of a whole file. */
+  public static Upload of(FileInfo file, MessageDigest digest) {
+    int recordBytes = recordBytes(file);
+    return new Upload(
+        file.length(), (file.length() + recordBytes - 1) / recordBytes, 0, Streams.hex(digest));
+  }
+
   /** Fills an empty file that has no other writer. */
   public static Upload fill(OnceFs fs, String path, InputStream in, Progress progress)
       throws IOException, CommandFailure {

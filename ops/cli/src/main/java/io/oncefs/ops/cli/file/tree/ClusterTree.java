@@ -15,6 +15,7 @@ import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.cli.file.transfer.ReadableBytes;
+import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.Upload;
 import java.io.IOException;
 import java.io.InputStream;
@@ -133,16 +134,37 @@ public final class ClusterTree implements FileTree {
   public void write(Transfer transfer, Progress progress) throws IOException, CommandFailure {
     String target = transfer.target();
     String temporary = ClusterPath.child(ClusterPath.parent(target), transfer.temporary());
+    if (transfer.from().equals(this)) {
+      copy(transfer, temporary, progress);
+      return;
+    }
+    Entry source = transfer.source();
+    boolean link = source.kind() == Kind.LINK;
+    try (InputStream in =
+        link ? InputStream.nullInputStream() : transfer.from().open(source.path())) {
+      (link ? linkTo(source.detail()) : newFile)
+          .at(fs, target)
+          .overwrite(transfer.replace())
+          .temporaryPath(temporary)
+          .put(Streams.reporting(in, progress));
+    }
+  }
+
+  private static NewFile linkTo(String target) {
+    return new NewFile(FileSettings.DEFAULT, Map.of(LINK, target));
+  }
+
+  /**
+   * Copies within the cluster. The copy gets its source's metadata while it has the temporary name.
+   */
+  private void copy(Transfer transfer, String temporary, Progress progress)
+      throws IOException, CommandFailure {
+    String target = transfer.target();
     // Fails on an invalid name before any data is sent.
     var unused = fs.exists(target);
     try {
       fill(temporary, transfer, progress);
-      Optional<FilePermissions> replaced = replaced(transfer);
-      if (transfer.from().equals(this)) {
-        metadata.stageFile(transfer.source().path(), temporary, target);
-      } else if (replaced.isPresent()) {
-        fs.setPermissions(temporary, replaced.get());
-      }
+      metadata.stageFile(transfer.source().path(), temporary, target);
       if (transfer.replace()) {
         fs.replace(temporary, target);
       } else {
@@ -168,21 +190,19 @@ public final class ClusterTree implements FileTree {
   /** Creates an empty file that is no more open than the transfer's source and target. */
   private void create(NewFile file, String path, Transfer transfer) throws OnceFsException {
     List<FilePermissions> limits = new ArrayList<>(replaced(transfer).stream().toList());
-    if (transfer.from().equals(this)) {
-      NewFile.permissionsAt(fs, transfer.source().path()).ifPresent(limits::add);
-    }
+    NewFile.permissionsAt(fs, transfer.source().path()).ifPresent(limits::add);
     file.create(fs, path, limits);
   }
 
   private void fill(String path, Transfer transfer, Progress progress)
       throws IOException, CommandFailure {
     Entry source = transfer.source();
-    if (cloning && transfer.from().equals(this) && tryClone(source.path(), path)) {
+    if (cloning && tryClone(source.path(), path)) {
       progress.step(source.bytes());
       return;
     }
     if (source.kind() == Kind.LINK) {
-      create(new NewFile(FileSettings.DEFAULT, Map.of(LINK, source.detail())), path, transfer);
+      create(linkTo(source.detail()), path, transfer);
       return;
     }
     try (InputStream in = transfer.from().open(source.path())) {

@@ -60,7 +60,7 @@ public interface FileTree {
   /** Deletes the files of a directory whose names have the prefix, except one. */
   void deleteAll(String directory, String prefix, String except) throws IOException;
 
-  /** Copies a file to a temporary name beside the target, and renames it when it is complete. */
+  /** Copies a file, which appears at the target only when it is complete. */
   void write(Transfer transfer, Progress progress) throws IOException, CommandFailure;
 
   /**

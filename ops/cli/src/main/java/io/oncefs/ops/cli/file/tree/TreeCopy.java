@@ -273,8 +273,8 @@ public final class TreeCopy {
   }
 
   /**
-   * Each upload in progress is charged a whole chunk, so a file that exceeds a quota now may fit
-   * when it is alone.
+   * A large upload in progress is charged for its open chunk, so a file that exceeds a quota now
+   * may fit when it is alone.
    */
   private void copyOrDefer(
       Task task, TemporaryNames names, Progress progress, Queue<Task> overQuota)

@@ -1,0 +1,28 @@
+package io.oncefs.client;
+
+import io.oncefs.protocol.FileProperties.Attribute;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link FileBuilder} has collected about a new file.
+ *
+ * @param contentAttribute null if there is none
+ * @param temporaryPath null for a random name beside the file
+ */
+record NewFileSpec(
+    String path,
+    FileSettings settings,
+    boolean parents,
+    Map<String, byte[]> attributes,
+    @Nullable ContentAttribute contentAttribute,
+    boolean overwrite,
+    @Nullable String temporaryPath) {
+  /** An attribute whose value is known once the content has been read. */
+  record ContentAttribute(String name, Supplier<byte[]> value) {
+    Attribute get() throws OnceFsException {
+      return PropertyClient.checked(Map.of(name, value.get())).get(0);
+    }
+  }
+}

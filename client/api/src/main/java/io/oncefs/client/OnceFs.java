@@ -678,6 +678,14 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Returns the cluster's feature level, which never decreases. Just after a raise it may still be
+   * the previous one. It is 0 if the masters are of version 0.1.0, which does not report it.
+   */
+  public int featureLevel() throws OnceFsException {
+    return security.featureLevel();
+  }
+
+  /**
    * Returns the owner, group and mode of a file or directory.
    *
    * @throws NotFound if the path does not exist

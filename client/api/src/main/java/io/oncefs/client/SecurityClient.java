@@ -37,6 +37,16 @@ final class SecurityClient {
     this.entropy = entropy;
   }
 
+  int featureLevel() throws OnceFsException {
+    try {
+      return ExceptionMapper.await(
+              session.ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class))
+          .featureLevel();
+    } catch (UpgradeRequired firstRelease) {
+      return 0;
+    }
+  }
+
   Identity whoami() throws OnceFsException {
     MasterReply.Caller caller =
         ExceptionMapper.await(session.ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class));

@@ -3,7 +3,6 @@ package io.oncefs.hadoop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.FileInfo;
-import io.oncefs.client.OnceFs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.hadoop.fs.InvalidPathHandleException;
@@ -32,13 +31,14 @@ final class FileHandle {
   }
 
   /** Returns the file, if it is as the handle requires. */
-  static FileInfo resolve(OnceFs client, PathHandle handle) throws IOException {
+  static FileInfo resolve(Session session, PathHandle handle) throws IOException {
     String[] fields = new String(handle.toByteArray(), UTF_8).split(" ", 3);
     if (fields.length != 3 || !fields[0].matches("[1-9][0-9]{0,17}")) {
       throw new InvalidPathHandleException("not a handle of a OnceFS file");
     }
-    FileInfo file = Errors.call("file " + fields[0], () -> client.stat(Long.parseLong(fields[0])));
-    if (!fields[1].equals(ANY) && !fields[1].equals(OnceFsFileStatus.etag(file))) {
+    FileInfo file =
+        Errors.call("file " + fields[0], () -> session.client().stat(Long.parseLong(fields[0])));
+    if (!fields[1].equals(ANY) && !fields[1].equals(session.etag(file))) {
       throw new InvalidPathHandleException(file.path() + " has changed");
     }
     if (!fields[2].equals(ANY) && !fields[2].equals(file.path())) {

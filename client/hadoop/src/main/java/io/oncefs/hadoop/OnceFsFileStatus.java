@@ -17,7 +17,7 @@ final class OnceFsFileStatus extends FileStatus implements EtagSource {
   private final long id;
   private final String etag;
 
-  OnceFsFileStatus(FileInfo info, FilePermissions permissions, Path path) {
+  OnceFsFileStatus(FileInfo info, FilePermissions permissions, Path path, String etag) {
     super(
         info.length(),
         info.directory(),
@@ -30,12 +30,7 @@ final class OnceFsFileStatus extends FileStatus implements EtagSource {
         permissions.group(),
         path);
     this.id = info.id();
-    this.etag = etag(info);
-  }
-
-  /** The time of an open chunk is an estimate, so it is left out. */
-  static String etag(FileInfo info) {
-    return info.id() + "-" + info.length() + (info.open() ? "" : "-" + info.modifiedMillis());
+    this.etag = etag;
   }
 
   long id() {

@@ -171,7 +171,7 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
 
   @Override
   public FSDataInputStream open(PathHandle handle, int bufferSize) throws IOException {
-    FileInfo file = FileHandle.resolve(client(), handle);
+    FileInfo file = FileHandle.resolve(session(), handle);
     return Errors.call(file.path(), () -> stream(file.path(), client().channel(file.id())));
   }
 
@@ -307,7 +307,7 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
     if (file.directory()) {
       throw Errors.notAFile(file.path());
     }
-    return !file.open();
+    return !file.open() || read(path, (fs, at) -> ClosedMark.isSet(fs, file));
   }
 
   @Override
@@ -419,22 +419,12 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
         path,
         (fs, at) -> {
           try {
-            return fs.locations(at, start, length).stream()
-                .map(OnceFsFileSystem::block)
-                .toArray(BlockLocation[]::new);
+            List<ChunkLocation> chunks = fs.locations(at, start, length);
+            return Blocks.of(chunks, chunks.size() > 1 ? fs.stat(at).chunkBytes() : 0);
           } catch (IsADirectory directory) {
             return new BlockLocation[0];
           }
         });
-  }
-
-  private static BlockLocation block(ChunkLocation chunk) {
-    String[] hosts =
-        chunk.servers().stream()
-            .map(each -> each.substring(0, each.lastIndexOf(':')))
-            .toArray(String[]::new);
-    return new BlockLocation(
-        chunk.servers().toArray(String[]::new), hosts, chunk.offset(), chunk.length());
   }
 
   @Override
@@ -489,7 +479,9 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
 
   @Override
   public Map<String, byte[]> getXAttrs(Path path) throws IOException {
-    return read(path, OnceFs::attributes);
+    Map<String, byte[]> all = new TreeMap<>(read(path, OnceFs::attributes));
+    all.remove(ClosedMark.ATTRIBUTE);
+    return all;
   }
 
   @Override

@@ -35,7 +35,9 @@ import org.slf4j.LoggerFactory;
  * Creates and appends to files, and recovers their leases.
  *
  * <p>A stream is a named writer, and that name is the file's lease. A stream that is opened later
- * fences the earlier one. Closing a stream seals the file's last chunk, which marks it as closed.
+ * fences the earlier one. Closing a new file seals its last chunk, because most files are never
+ * appended to. Closing an appended file leaves that chunk open for the next append, and sets a
+ * {@link ClosedMark}.
  */
 final class OutputStreams implements Closeable {
   /**
@@ -123,7 +125,25 @@ final class OutputStreams implements Closeable {
     FileInfo file = session.client().stat(path);
     return request.flags().contains(CreateFlag.OVERWRITE)
         ? overwrite(path, request)
-        : stream(file, writer(file, request), request, () -> {});
+        : append(file, request);
+  }
+
+  private FSDataOutputStream append(FileInfo file, Request request) throws IOException {
+    OnceFs fs = session.client();
+    if (!session.hasStableTimes()) {
+      // A later seal would change the modification time of the closed file.
+      return stream(file, writer(file, request), request, () -> seal(fs, file));
+    }
+    Appender appender = writer(file, request);
+    try {
+      ClosedMark.clear(fs, file);
+    } catch (NotFound renamed) {
+      LOG.debug("{} counts as closed until it is appended to", file.path(), renamed);
+    } catch (OnceFsException failed) {
+      appender.abort();
+      throw failed;
+    }
+    return stream(file, appender, request, () -> markClosed(fs, file));
   }
 
   private FSDataOutputStream overwrite(String path, Request request) throws IOException {
@@ -193,6 +213,7 @@ final class OutputStreams implements Closeable {
         appender,
         request,
         () -> {
+          seal(fs, file);
           if (mode != modeWhileOpen) {
             fs.chmod(fs.stat(file.id()).path(), mode);
           }
@@ -200,16 +221,12 @@ final class OutputStreams implements Closeable {
   }
 
   private FSDataOutputStream stream(
-      FileInfo file, Appender appender, Request request, Errors.Action afterSeal)
+      FileInfo file, Appender appender, Request request, Errors.Action afterClose)
       throws IOException {
     OnceFs fs = session.client();
     // The writer that was just fenced may have appended since the lookup.
     long length = appender.lastSequence() == 0 ? file.length() : fs.stat(file.id()).length();
-    Errors.Action afterClose =
-        () -> {
-          seal(fs, file);
-          afterSeal.run();
-        };
+
     OnceFsOutputStream stream;
     if (request.writer() == null) {
       AppendStream out = appender.outputStream();
@@ -252,6 +269,16 @@ final class OutputStreams implements Closeable {
       throw deleted;
     } catch (OnceFsException failed) {
       LOG.warn("{} is complete, but its last chunk stays open: {}", file.path(), failed.toString());
+    }
+  }
+
+  /** Marks the file as closed. If that fails, as for a file with too many attributes, seals it. */
+  private static void markClosed(OnceFs fs, FileInfo file) throws NotFound {
+    try {
+      ClosedMark.set(fs, fs.stat(file.id()));
+    } catch (OnceFsException failed) {
+      LOG.debug("cannot mark {} as closed", file.path(), failed);
+      seal(fs, file);
     }
   }
 

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * client when that user's delegation token is replaced.
  */
 final class Session implements Closeable {
+  private static final int STABLE_TIMES_LEVEL = 4;
+
   private final URI uri;
   private final ClusterSettings configured;
   private final UserGroupInformation user;
@@ -31,6 +33,7 @@ final class Session implements Closeable {
   private final Map<ClusterSettings, SharedClient> clients = new HashMap<>();
 
   private volatile @Nullable Identity identity;
+  private volatile @Nullable Boolean hasStableTimes;
   private boolean closed;
 
   Session(URI uri, Configuration conf) throws IOException {
@@ -73,6 +76,22 @@ final class Session implements Closeable {
     return known;
   }
 
+  /** Whether an open file has an exact modification time, which its seal leaves alone. */
+  boolean hasStableTimes() throws IOException {
+    Boolean known = hasStableTimes;
+    if (known == null) {
+      known = client().featureLevel() >= STABLE_TIMES_LEVEL;
+      hasStableTimes = known;
+    }
+    return known;
+  }
+
+  /** Returns a file's etag. The modification time is left out if it may be an estimate. */
+  String etag(FileInfo info) throws IOException {
+    boolean withTime = !info.open() || hasStableTimes();
+    return info.id() + "-" + info.length() + (withTime ? "-" + info.modifiedMillis() : "");
+  }
+
   /** A plaintext cluster records no owners. Hadoop checks them, so it gets the current user. */
   OnceFsFileStatus status(FileInfo info, FilePermissions stored) throws IOException {
     FilePermissions shown = stored;
@@ -83,7 +102,7 @@ final class Session implements Closeable {
               name, stored.group().isEmpty() ? name : stored.group(), stored.mode());
     }
     return new OnceFsFileStatus(
-        info, shown, new Path(uri.getScheme(), uri.getAuthority(), info.path()));
+        info, shown, new Path(uri.getScheme(), uri.getAuthority(), info.path()), etag(info));
   }
 
   /** Returns the status of a path, and treats a path below a file as missing. */

@@ -210,11 +210,20 @@ public sealed interface MasterReply {
     }
   }
 
-  /** Answers {@code WhoAmI}. The role and the method are in lower case. */
-  record Caller(String principal, String role, List<String> groups, String method)
+  /**
+   * Answers {@code WhoAmI}. The role and the method are in lower case.
+   *
+   * @param featureLevel the number of the cluster's {@link FeatureLevel} as this master has applied
+   *     it; 0 from version 0.1.0
+   */
+  record Caller(String principal, String role, List<String> groups, String method, int featureLevel)
       implements MasterReply {
     public Caller {
       groups = List.copyOf(groups);
+    }
+
+    public Caller(String principal, String role, List<String> groups, String method) {
+      this(principal, role, groups, method, 0);
     }
   }
 

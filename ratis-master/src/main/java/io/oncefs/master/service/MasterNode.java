@@ -178,13 +178,13 @@ public final class MasterNode implements MasterService, AutoCloseable {
       // Reply on the network thread, because every linearizable read waits for one of these.
       answer.accept(identity());
     } else if (request instanceof MasterRequest.WhoAmI) {
-      answer.accept(whoIs(caller));
+      loop.execute(() -> answer.accept(whoIs(caller)));
     } else {
       loop.execute(() -> change(request, caller.user(), answer));
     }
   }
 
-  private static MasterReply whoIs(CallContext caller) {
+  private MasterReply whoIs(CallContext caller) {
     CallContext.Role role =
         caller.roles().contains(CallContext.Role.ADMIN)
             ? CallContext.Role.ADMIN
@@ -193,7 +193,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
         caller.principal(),
         role.name().toLowerCase(Locale.ROOT),
         caller.groups(),
-        caller.method().name().toLowerCase(Locale.ROOT));
+        caller.method().name().toLowerCase(Locale.ROOT),
+        views.read(Counters::level).number());
   }
 
   private void change(MasterRequest request, @Nullable User user, Consumer<MasterReply> answer) {

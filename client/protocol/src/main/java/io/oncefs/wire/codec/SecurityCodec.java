@@ -90,6 +90,7 @@ final class SecurityCodec {
         .setRole(caller.role())
         .addAllGroups(caller.groups())
         .setMethod(caller.method())
+        .setFeatureLevel(caller.featureLevel())
         .build();
   }
 
@@ -98,7 +99,8 @@ final class SecurityCodec {
         name(from.getPrincipal()),
         name(from.getRole()),
         groups(from.getGroupsList()),
-        name(from.getMethod()));
+        name(from.getMethod()),
+        from.getFeatureLevel());
   }
 
   static GrantProto write(Grant grant) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +31,7 @@ import org.apache.hadoop.HadoopIllegalArgumentException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.fs.ClusterStorageCapacityExceededException;
+import org.apache.hadoop.fs.EtagSource;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -144,6 +146,60 @@ class FileSystemTest {
       next.writeBytes("next");
     }
     assertEquals("keptnext", read(file));
+  }
+
+  @Test
+  void smallAppendsContinueOneChunk() throws Exception {
+    LeaseRecoverable leases = (LeaseRecoverable) fs;
+    StringBuilder expected = new StringBuilder("created\n");
+    write(file, expected.toString());
+    for (int i = 0; i < 20; i++) {
+      long before = fs.getFileStatus(file).getModificationTime();
+      try (FSDataOutputStream out = fs.append(file)) {
+        assertFalse(leases.isFileClosed(file));
+        assertEquals(expected.length(), out.getPos());
+        out.writeBytes("line " + i + "\n");
+        expected.append("line " + i + "\n");
+      }
+      assertTrue(leases.isFileClosed(file));
+      assertEquals(expected.length(), fs.getFileStatus(file).getLen());
+      assertEquals(expected.length(), fs.listStatus(directory)[0].getLen());
+      assertTrue(fs.getFileStatus(file).getModificationTime() >= before);
+    }
+
+    assertEquals(expected.toString(), read(file));
+    assertEquals(List.of(), fs.listXAttrs(file));
+    assertEquals(1, fs.getFileBlockLocations(file, 0, expected.length()).length);
+    try (OnceFs client = SharedCluster.get().client()) {
+      // The first chunk was sealed when the new file was closed.
+      assertEquals(2, client.stat(file.toUri().getPath()).chunks());
+    }
+  }
+
+  @Test
+  void theStatusOfAnAppendedFileChangesWithItsContentAndNotWithItsSeal() throws Exception {
+    write(file, "a");
+    append("b");
+    FileStatus first = fs.getFileStatus(file);
+    fs.truncate(file, 1);
+    append("c");
+    FileStatus second = fs.getFileStatus(file);
+    assertNotEquals(etag(first), etag(second));
+
+    ((LeaseRecoverable) fs).recoverLease(file);
+    FileStatus sealed = fs.getFileStatus(file);
+    assertEquals(second.getModificationTime(), sealed.getModificationTime());
+    assertEquals(etag(second), etag(sealed));
+  }
+
+  private void append(String text) throws IOException {
+    try (FSDataOutputStream out = fs.append(file)) {
+      out.writeBytes(text);
+    }
+  }
+
+  private static String etag(FileStatus status) {
+    return ((EtagSource) status).getEtag();
   }
 
   @Test

@@ -105,9 +105,10 @@ public final class FileUpload implements AutoCloseable {
     FileInfo published = content == null ? null : uploader.putSmall(file, content, condition);
     if (published == null) {
       if (content != null) {
+        FileUploader.Temporary created = stage();
         small = null;
         written = false;
-        uploader.fill(file, stage(), content, InputStream.nullInputStream());
+        uploader.fill(file, created, content, InputStream.nullInputStream());
         written = true;
       }
       published = uploader.rename(file, Objects.requireNonNull(staged), condition);

@@ -145,13 +145,20 @@ class PutTest {
 
   @Test
   void smallContentIsSplitIfItExceedsTheChunkSize() throws IOException {
-    FileInfo file =
-        fs.newFile("/split")
+    FileInfo file;
+    try (FileUpload upload =
+        fs.newFile("/split/f")
+            .parents(false)
             .settings(new FileSettings(0, 0, Limits.CHUNK_BYTES_MIN))
-            .put(stream(SMALL_MAX));
+            .upload()) {
+      upload.write(stream(SMALL_MAX));
+      assertThrows(NotFound.class, upload::publish);
+      fs.mkdir("/split");
+      file = upload.publish();
+    }
 
     assertTrue(file.chunks() > 1 && !file.open(), file.toString());
-    assertArrayEquals(bytes(SMALL_MAX), read("/split"));
+    assertArrayEquals(bytes(SMALL_MAX), read("/split/f"));
   }
 
   @Test

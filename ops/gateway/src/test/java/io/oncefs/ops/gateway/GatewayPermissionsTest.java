@@ -3,9 +3,12 @@ package io.oncefs.ops.gateway;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.QuotaInfo;
+import io.oncefs.common.Limits;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.Ports;
@@ -22,9 +25,11 @@ import io.oncefs.wire.security.PemFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.security.KeyStore;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -35,12 +40,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Permissions and quotas of several users, through a gateway of a secure cluster. */
@@ -84,6 +93,48 @@ class GatewayPermissionsTest {
   @Test
   void randomOperationsAgreeWithTheManual() throws IOException {
     PermissionCheck.run("model", new S3Driver(CLIENTS::get), new ClientDriver(CLUSTER));
+  }
+
+  /** A small object is published by one request, and a large one from the staging directory. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, Limits.SMALL_FILE_BYTES_MAX + 1})
+  void aPutBehavesTheSameAtAnySize(int length) throws Exception {
+    Account user = Account.USERS.get(0);
+    S3Client s3 = CLIENTS.get(user);
+    String bucket = "sized" + length;
+    byte[] bytes = new byte[length];
+    RequestBody body = RequestBody.fromBytes(bytes);
+    PutObjectRequest put =
+        PutObjectRequest.builder().bucket(bucket).key("d/k").metadata(Map.of("a", "b")).build();
+    String etag =
+        '"' + HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(bytes)) + '"';
+    assertEquals("NoSuchBucket", errorOf(() -> s3.putObject(put, body)));
+    CLUSTER.give("/" + bucket, user.name(), SecureCluster.mode("755"));
+    CLUSTER.admin.chown("/" + bucket, "", user.groups().get(0));
+
+    s3.putObject(put.copy(it -> it.ifNoneMatch("*")), body);
+    assertEquals(
+        "PreconditionFailed",
+        errorOf(() -> s3.putObject(put.copy(it -> it.ifNoneMatch("*")), body)));
+    assertEquals(
+        "PreconditionFailed",
+        errorOf(() -> s3.putObject(put.copy(it -> it.ifMatch("other")), body)));
+    assertEquals("InvalidRequest", errorOf(() -> s3.putObject(put.copy(it -> it.key("d")), body)));
+    s3.putObject(put.copy(it -> it.ifMatch(etag)), body);
+
+    HeadObjectResponse head = s3.headObject(it -> it.bucket(bucket).key("d/k"));
+    assertEquals(etag, head.eTag());
+    assertEquals(Map.of("a", "b"), head.metadata());
+    assertEquals(
+        new FilePermissions(user.name(), user.groups().get(0), SecureCluster.mode("644")),
+        CLUSTER.admin.permissions("/" + bucket + "/d/k"));
+    assertTrue(
+        CLUSTER.admin.list(AccessKeys.UPLOADS + "/" + user.name()).stream()
+            .allMatch(FileInfo::directory));
+  }
+
+  private static String errorOf(Executable request) {
+    return assertThrows(S3Exception.class, request).awsErrorDetails().errorCode();
   }
 
   @Test

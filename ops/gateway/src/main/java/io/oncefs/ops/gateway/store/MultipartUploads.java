@@ -8,6 +8,7 @@ import io.oncefs.client.FileUpload;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.Trimmed;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.runtime.real.DaemonPool;
 import java.io.IOException;
@@ -153,8 +154,10 @@ public final class MultipartUploads {
     PartQuotas quotas = new PartQuotas(fs, upload.object());
     quotas.require(this::bytesByTarget, part, content.length());
     try (FileUpload file = staging.upload(part, content, Map.of(), true)) {
-      Staging.write(file, content);
+      file.write(content);
       file.publish();
+    } catch (Trimmed byRetention) {
+      throw Staging.trimmed();
     } catch (NotFound ended) {
       throw missing();
     }

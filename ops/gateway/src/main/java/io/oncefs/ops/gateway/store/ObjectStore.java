@@ -10,8 +10,10 @@ import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadChannel;
+import io.oncefs.client.Trimmed;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
@@ -143,7 +145,7 @@ public final class ObjectStore {
       throws IOException {
     boolean overwrite = conditions.ifMatch() != null || conditions.ifNoneMatch() == null;
     try (FileUpload upload = staging.upload(object.path(), content, headers, overwrite)) {
-      Staging.write(upload, content);
+      upload.write(content);
       withParent(
           object,
           () -> {
@@ -155,9 +157,12 @@ public final class ObjectStore {
           });
     } catch (AlreadyExists exists) {
       throw taken(object);
-    } catch (NotADirectory belowAFile) {
+    } catch (Trimmed byRetention) {
+      throw Staging.trimmed();
+    } catch (NotADirectory | PermissionDenied refused) {
+      // The masters also give these answers for a bucket that does not exist.
       new Buckets(caller).require(object);
-      throw belowAFile;
+      throw refused;
     }
   }
 

@@ -7,12 +7,10 @@ import io.oncefs.client.FileUpload;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
-import io.oncefs.client.Trimmed;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.runtime.Entropy;
 import io.oncefs.runtime.real.SystemEntropy;
-import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -61,15 +59,6 @@ public final class Staging {
         .upload();
   }
 
-  /** Reads the content of such an upload. */
-  static void write(FileUpload upload, Content content) throws IOException {
-    try {
-      upload.write(content);
-    } catch (Trimmed byRetention) {
-      throw trimmed();
-    }
-  }
-
   /** A retention on the root directory also trims staged files. */
   static void requireWhole(FileInfo file, long length) throws S3Error {
     if (file.firstOffset() > 0 || file.length() != length) {
@@ -77,7 +66,7 @@ public final class Staging {
     }
   }
 
-  private static S3Error trimmed() {
+  static S3Error trimmed() {
     return new S3Error(
         Code.InvalidRequest,
         "A retention has trimmed the upload. Exempt " + AccessKeys.HOME + " from it.");

@@ -27,11 +27,20 @@ final class TailSealer {
    */
   void awaitWriterClose(FileId file) throws OnceFsException {
     for (long millis = 1; millis <= CLOSE_PAUSE_MILLIS_MAX; millis *= 2) {
-      if (new FileWriters(session, file)
-          .list().stream().noneMatch(each -> each.state() == WriterInfo.State.ACTIVE)) {
+      if (!mayRecordClose(file)) {
         return;
       }
       ExceptionMapper.await(session.pause(TimeUnit.MILLISECONDS.toNanos(millis)));
+    }
+  }
+
+  private boolean mayRecordClose(FileId file) throws OnceFsException {
+    try {
+      return new FileWriters(session, file)
+          .list().stream().anyMatch(each -> each.state() == WriterInfo.State.ACTIVE);
+    } catch (QuotaExceeded noTail) {
+      // The last chunk is full, and a quota has no room for another one.
+      return false;
     }
   }
 

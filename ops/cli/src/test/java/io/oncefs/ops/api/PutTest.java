@@ -190,6 +190,19 @@ class PutTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {SMALL_MAX, SMALL_MAX + 1, 1_000_000})
+  void anUploadCanFillItsQuota(int length) throws IOException {
+    String directory = "/filled" + length;
+    fs.mkdirs(directory);
+    fs.setQuota(directory, QuotaInfo.UNLIMITED, length);
+
+    fs.newFile(directory + "/f").put(stream(length));
+
+    assertArrayEquals(bytes(length), read(directory + "/f"));
+    assertEquals(length, fs.quota(directory).orElseThrow().bytes());
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {5, SMALL_MAX + 1})
   void theCommandLeavesNoOpenChunk(int length, @TempDir Path local) throws IOException {
     String source = Files.write(local.resolve("in"), bytes(length)).toString();

@@ -123,6 +123,14 @@ public final class Extents {
     return append(copy.withExtents(first, 0).with(copy.edits().trimmedTo(first)), List.of(source));
   }
 
+  /**
+   * Returns the file of a snapshot that gets this open chunk when it is sealed, or null if there is
+   * none.
+   */
+  @Nullable FileId awaitingCopy(ChunkId chunk) {
+    return awaited.get(chunk);
+  }
+
   /** Restarts the age of a file's sealed chunks, by which retention drops them. */
   public void resetAge(FileRow file) {
     for (FileExtent each : index.firstExtents(file.id(), Integer.MAX_VALUE)) {

@@ -92,8 +92,10 @@ public final class Seals {
         return refusal;
       }
       planned = planned(row, command);
+      FileId copy = extents.awaitingCopy(row.id());
       row = decide(row, command, nowMillis);
-      rollBack(row, command.uncommitted().lostOffset());
+      rollBack(row.file(), command.uncommitted().lostOffset());
+      rollBack(copy, command.uncommitted().lostOffset());
     }
     return new Result.Decided(index.info(row), first, nextTail(row, command.nextTail(), planned));
   }
@@ -155,9 +157,12 @@ public final class Seals {
    * Truncates the file at a round that the restored log lacks. Its transactions count as not
    * committed, so their producers will append the same bytes again.
    */
-  private void rollBack(ChunkRow sealed, long lostOffset) {
-    if (lostOffset >= sealed.start() && lostOffset < sealed.start() + sealed.sealedLength()) {
-      extents.truncate(namespace.tree().existing(sealed.file()), lostOffset);
+  private void rollBack(@Nullable FileId id, long lostOffset) {
+    FileRow file = id == null || lostOffset < 0 ? null : namespace.tree().row(id);
+    if (file != null
+        && lostOffset >= file.edits().firstOffset()
+        && lostOffset < file.sealedLength()) {
+      extents.truncate(file, lostOffset);
     }
   }
 

@@ -242,7 +242,7 @@ public final class PropertyIndex {
             + " are used, and this needs "
             + more
             + " more"
-            + (unit.equals("bytes") ? " (an open chunk counts at its full size)" : ""),
+            + (unit.equals("bytes") ? " (an open chunk counts at its capacity)" : ""),
         quota);
   }
 }

@@ -3,6 +3,7 @@ package io.oncefs.master.core.transactions;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
@@ -342,6 +343,9 @@ public final class Transactions {
     for (RoundVote each : round.votes()) {
       if (rows.rows(ChunkTables.OPEN).get(each.chunk()) == null) {
         return new Refused(Code.UNAVAILABLE, each.chunk() + " was sealed before the commit");
+      } else if (new ChunkIndex(rows).mayHoldLostRounds(each.chunk())) {
+        // Its seal may be on the way, and would take this round for a lost one.
+        return new Refused(Code.UNAVAILABLE, each.chunk() + " must be sealed after the restore");
       }
     }
     for (RoundMember each : round.members()) {

@@ -30,7 +30,7 @@ class ArchiveIT {
 
   @BeforeAll
   static void unpack() throws Exception {
-    installed = Installation.withoutClassArchive();
+    installed = new Installation();
     assertEquals(1, installed.shell("touch \"$(dirname \"$(command -v oncefs)\")/x\"").exit());
   }
 

@@ -3,18 +3,15 @@ package io.oncefs.ops.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.ops.cluster.Await;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * The release archive, unpacked into a read-only directory outside the checkout. Its scripts run as
@@ -37,33 +34,13 @@ final class Installation implements AutoCloseable {
     }
   }
 
-  /** Unpacks the archive and creates its class data sharing archive, which speeds up the tests. */
   Installation() throws Exception {
-    this(true);
-  }
-
-  /** Unpacks the archive into a directory that is read-only from the start. */
-  static Installation withoutClassArchive() throws Exception {
-    return new Installation(false);
-  }
-
-  private Installation(boolean classArchive) throws Exception {
     root = Files.createTempDirectory("oncefs release");
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.createDirectory(work());
     Files.setPosixFilePermissions(work(), PosixFilePermissions.fromString("rwxrwxrwx"));
     exec(List.of("tar", "-xzf", archive().toString(), "-C", root.toString())).ok();
-    if (classArchive) {
-      exec(List.of(directory().resolve("bin/oncefs").toString(), "--version")).ok();
-      Await.until("the class archive", Duration.ofMinutes(3), this::hasClassArchive);
-    }
     exec(List.of("chmod", "-R", "a-w", directory().toString())).ok();
-  }
-
-  private boolean hasClassArchive() throws IOException {
-    try (Stream<Path> files = Files.list(directory().resolve("lib"))) {
-      return files.anyMatch(each -> each.toString().endsWith(".jsa") && each.toFile().length() > 0);
-    }
   }
 
   private static Path archive() throws IOException {

@@ -1,6 +1,7 @@
 """Four processes append to one Delta table. Each commit is a PUT with If-None-Match."""
 
 import multiprocessing
+import os
 
 import pyarrow as pa
 from deltalake import CommitProperties, DeltaTable, write_deltalake
@@ -19,6 +20,11 @@ OPTIONS = {
 }
 
 
+def succeed():
+    """Exits at once, because pyarrow's threads sometimes abort the interpreter's shutdown."""
+    os._exit(0)
+
+
 def commit(row):
     write_deltalake(
         TABLE,
@@ -33,6 +39,7 @@ def write(writer, start):
     start.wait()
     for each in range(COMMITS):
         commit(1 + writer * COMMITS + each)
+    succeed()
 
 
 if __name__ == "__main__":
@@ -50,3 +57,4 @@ if __name__ == "__main__":
     table = DeltaTable(TABLE, storage_options=OPTIONS)
     expect(table.version(), WRITERS * COMMITS)
     expect(sorted(table.to_pyarrow_table()["row"].to_pylist()), list(range(1 + WRITERS * COMMITS)))
+    succeed()

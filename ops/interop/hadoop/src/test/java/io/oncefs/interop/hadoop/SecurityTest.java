@@ -1,6 +1,7 @@
 package io.oncefs.interop.hadoop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.permissions.PermissionCheck;
 import java.nio.file.Files;
 import java.security.PrivilegedExceptionAction;
+import java.time.Duration;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileStatus;
@@ -134,7 +136,18 @@ class SecurityTest {
 
     assertTrue(token.renew(conf) > System.currentTimeMillis());
     token.cancel(conf);
-    assertThrows(AccessControlException.class, () -> task.doAs(createFile));
+    // A follower may learn of that late, which can leave a change in doubt. A read is just
+    // repeated.
+    PrivilegedExceptionAction<Boolean> isDenied =
+        () -> {
+          try (FileSystem fs = FileSystem.newInstance(SharedCluster.ROOT, conf)) {
+            fs.getFileStatus(new Path("/alice/task"));
+            return false;
+          } catch (AccessControlException denied) {
+            return true;
+          }
+        };
+    await().atMost(Duration.ofMinutes(1)).until(() -> task.doAs(isDenied));
     assertThrows(SecretManager.InvalidToken.class, () -> token.renew(conf));
   }
 }

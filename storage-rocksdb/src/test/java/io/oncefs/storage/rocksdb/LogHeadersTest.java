@@ -18,10 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the check of RocksDB's log headers before a store opens. Without it, RocksDB hangs on the
- * damaged manifest and accepts the damaged log.
- */
+/** Tests that a store refuses to open if RocksDB's manifest or log has a damaged header. */
 class LogHeadersTest {
   private static final int HEADER_BYTES = 7;
   private static final int RECYCLED_TYPE_BIT = 4;

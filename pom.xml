@@ -89,8 +89,8 @@
 
     <license.report>${maven.multiModuleProjectDirectory}/ops/packaging/src/test/java/io/oncefs/ops/release/LicenseReport.java</license.report>
 
-    <!-- JUnit tags that do not run. The profile "long" clears it. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- JUnit tags that do not run. The profiles "long" and "full" change it. -->
+    <excludedGroups>long,full</excludedGroups>
 
     <!-- Heap of a test process; a module that starts whole clusters raises it. -->
     <test.heap>1g</test.heap>
@@ -731,6 +731,13 @@
     <profile>
       <!-- Adds the tests that take minutes. -->
       <id>long</id>
+      <properties>
+        <excludedGroups>full</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds those too, and the slowest tests, which only .ci/full runs. -->
+      <id>full</id>
       <properties>
         <excludedGroups/>
       </properties>

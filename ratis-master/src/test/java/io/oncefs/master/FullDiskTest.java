@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs masters on a small dedicated disk that another program fills completely. */
-@Tag("long")
+@Tag("full")
 class FullDiskTest {
   private static final int MIB = 1 << 20;
   private static final ClusterId CLUSTER = new ClusterId(new Id128(1, 2));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests flushing small appends to the chunk files during reads, writes and crashes. */
-@Tag("long")
+@Tag("full")
 class PayloadFlusherTest {
   private static final int MIB = 1 << 20;
   private static final int CHUNKS = 6;

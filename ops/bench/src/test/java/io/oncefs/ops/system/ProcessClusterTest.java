@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills server processes with {@code kill -9} during appends. This is a smaller {@code oncefs bench
  * verify}.
  */
-@Tag("long")
+@Tag("full")
 class ProcessClusterTest {
   private static final int WRITERS = 4;
   private static final long RECORDS = 8_000;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 
 /** Replaces the certificates, the CA and the token key while appends continue. */
-@Tag("long")
+@Tag("full")
 class RotationTest {
   @RegisterExtension
   static final SecureCluster CLUSTER =

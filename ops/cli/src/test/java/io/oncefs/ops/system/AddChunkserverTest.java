@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restarting stopped chunkservers, one of them damaged, with an operator's commands. */
-@Tag("long")
+@Tag("full")
 class AddChunkserverTest {
   private static final int PORTS = 3;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Pastes the commands that OnceFS suggests into a shell. The launcher is not on the PATH, and both
  * its directory and the cluster's have a space in their names.
  */
-@Tag("long")
+@Tag("full")
 class AdviceTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 

@@ -121,6 +121,7 @@ class BootstrapTest {
   }
 
   @Test
+  @Tag("full")
   void aMasterThatCannotStartDoesNotBlockTheOthers() throws Exception {
     assertEquals(0, bootstrap().exit());
     assertEquals(0, CommandResult.run("stop", "--dir", home().toString()).exit());
@@ -147,6 +148,7 @@ class BootstrapTest {
   }
 
   @Test
+  @Tag("full")
   void namesALostMajorityAndGivesARecreatedQuorumANewId() throws Exception {
     assertEquals(0, bootstrap().exit());
     ClusterId before = ClusterFile.read(home().resolve("oncefs.conf")).cluster();

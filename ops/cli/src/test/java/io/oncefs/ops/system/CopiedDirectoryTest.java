@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests starting an old copy of a chunkserver's directory while the original is running. */
-@Tag("long")
+@Tag("full")
 class CopiedDirectoryTest {
   private static final int PORTS = 3;
 

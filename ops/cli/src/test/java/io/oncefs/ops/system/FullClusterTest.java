@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests freeing space when all chunkservers are full. */
-@Tag("long")
+@Tag("full")
 class FullClusterTest {
   private static final byte[] PIECE = new byte[1 << 19];
   private static final FileSettings SMALL_CHUNKS = new FileSettings(2, 2, 2L * PIECE.length);

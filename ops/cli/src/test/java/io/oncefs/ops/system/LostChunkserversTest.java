@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what commands report about files whose chunkservers are all lost. */
-@Tag("long")
+@Tag("full")
 class LostChunkserversTest {
   @TempDir private static Path directory;
 

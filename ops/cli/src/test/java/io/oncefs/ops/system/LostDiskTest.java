@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the chunks of a chunkserver that returns with an empty disk are re-replicated. */
-@Tag("long")
+@Tag("full")
 class LostDiskTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final FileSettings SMALL_CHUNKS = new FileSettings(3, 2, 1 << 20);

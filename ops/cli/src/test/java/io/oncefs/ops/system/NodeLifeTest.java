@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the balancer fills a new chunkserver, and that another one can be decommissioned. */
-@Tag("long")
+@Tag("full")
 class NodeLifeTest {
   private static final FileSettings SMALL_CHUNKS = new FileSettings(3, 2, 1 << 20);
   private static final int BYTES = 40 << 20;

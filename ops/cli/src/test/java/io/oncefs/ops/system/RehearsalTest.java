@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the class archive training, whose failure would otherwise show only as slower start-up. */
-@Tag("long")
+@Tag("full")
 class RehearsalTest {
   @Test
   void completesSuccessfully(@TempDir Path directory) throws Exception {

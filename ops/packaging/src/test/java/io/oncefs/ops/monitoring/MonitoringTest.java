@@ -216,6 +216,7 @@ class MonitoringTest {
 
   @Test
   @Order(4)
+  @Tag("full")
   void killingTwoMastersFiresTheNoLeaderAlertUntilTheyReturn() throws Exception {
     String alert = "ALERTS{alertname='OnceFSNoLeader',cluster='prod'}";
     awaitData("oncefs_master_leader_ready == 1", true);

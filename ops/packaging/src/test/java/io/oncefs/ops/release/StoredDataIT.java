@@ -83,6 +83,7 @@ class StoredDataIT {
   }
 
   @Test
+  @Tag("full")
   void aMetadataBackupIsRestored() throws Exception {
     unpack(FORMAT_1);
 
@@ -100,6 +101,7 @@ class StoredDataIT {
   }
 
   @Test
+  @Tag("full")
   void everyFileOperationWorksOnTheData() throws Exception {
     unpack(FORMAT_1);
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
@@ -171,6 +173,7 @@ class StoredDataIT {
   }
 
   @Test
+  @Tag("full")
   void aBackupKeepsSharedChunks() throws Exception {
     unpack(FORMAT_1);
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the walkthrough of the installed manual as one script, which stops at the first failure. */
-@Tag("long")
+@Tag("full")
 class WalkthroughIT {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```");
   private static final Pattern PORT = Pattern.compile("\\b96([45]\\d)\\b");

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs as much of {@code oncefs explore} as fits into a build. */
-@Tag("long")
+@Tag("full")
 class ExplorerTest {
   private static final int STATES_MAX = 100_000;
 

@@ -38,7 +38,7 @@ class MutantsTest {
     }
   }
 
-  @Tag("long")
+  @Tag("full")
   @ParameterizedTest
   @ValueSource(
       strings = {"majority-commit", "table-not-carried", "reads-uncommitted", "epoch-ignored"})

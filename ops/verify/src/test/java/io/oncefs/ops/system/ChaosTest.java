@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a short {@code ops/chaos/run} with the classes of this build. */
-@Tag("long")
+@Tag("full")
 class ChaosTest {
   private static final String SECONDS = "60";
   private static final long LIMIT_SECONDS = 240;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens more connections to server processes than they have file descriptors. */
-@Tag("long")
+@Tag("full")
 class TooManyConnectionsTest {
   private static final int DESCRIPTORS = 300 + 6 * Runtime.getRuntime().availableProcessors();
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The scripts, on a host whose chunkserver has further disks in {@code oncefs.conf}. */
-@Tag("long")
+@Tag("full")
 class ScriptedDisksTest {
   @TempDir private Path directory;
 

@@ -1,5 +1,6 @@
 package io.oncefs.interop.kafka;
 
+import org.junit.jupiter.api.Tag;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,6 +58,7 @@ class ConnectWorkerTest {
   }
 
   @Test
+  @Tag("full")
   void theFilesEqualTheTopicAfterEveryKindOfFailure() throws Exception {
     String name = settings.get("name");
     settings.putAll(Map.of("roll.bytes", "30000", "roll.ms", "8000", "retry.backoff.ms", "500"));
@@ -237,6 +239,7 @@ class ConnectWorkerTest {
    * drops the pending records of the other one.
    */
   @Test
+  @Tag("full")
   void aCooperativeRebalanceDuringARetryLosesNoRenamedRecord() throws Exception {
     List<String> topics = List.of("left", "right");
     settings.putAll(

@@ -11,9 +11,9 @@ import org.apache.hadoop.fs.Path;
 /** The builder of {@code createFile} and {@code appendFile}, which adds the writer option. */
 final class OutputStreamBuilder
     extends FSDataOutputStreamBuilder<FSDataOutputStream, OutputStreamBuilder> {
-  private final OnceFsFileSystem fs;
+  private final BasicOnceFsFileSystem fs;
 
-  OutputStreamBuilder(OnceFsFileSystem fs, Path path) {
+  OutputStreamBuilder(BasicOnceFsFileSystem fs, Path path) {
     super(fs, path);
     this.fs = fs;
   }
@@ -25,8 +25,8 @@ final class OutputStreamBuilder
 
   @Override
   public FSDataOutputStream build() throws IOException {
-    rejectUnknownMandatoryKeys(Set.of(OnceFsFileSystem.WRITER_OPTION), "for " + getPath());
-    String writer = getOptions().getRaw(OnceFsFileSystem.WRITER_OPTION);
+    rejectUnknownMandatoryKeys(Set.of(BasicOnceFsFileSystem.WRITER_OPTION), "for " + getPath());
+    String writer = getOptions().getRaw(BasicOnceFsFileSystem.WRITER_OPTION);
     EnumSet<CreateFlag> flags = EnumSet.copyOf(getFlags());
     if (writer != null && !flags.contains(CreateFlag.APPEND)) {
       // createFile overwrites by default, which would discard what the writer has appended.

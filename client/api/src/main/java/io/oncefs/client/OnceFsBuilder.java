@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures and creates a {@link OnceFs} client. A setting that is not made here comes from the
@@ -30,6 +32,7 @@ public final class OnceFsBuilder {
   private final List<String> masters;
   private ClientConfig config;
   private TlsSettings tls;
+  private @Nullable Supplier<String> tokenSupplier;
   private ClientEvents events = ClientEvents.NONE;
 
   OnceFsBuilder(String masters, Map<String, String> settings) {
@@ -96,6 +99,19 @@ public final class OnceFsBuilder {
    */
   public OnceFsBuilder token(String token) {
     tls = tls.withToken(Objects.requireNonNull(token, "token"));
+    tokenSupplier = null;
+    return this;
+  }
+
+  /**
+   * Presents a bearer token like {@link #token}, but asks for it whenever the client connects. The
+   * masters close a connection when its token ends, so open appenders and readers continue with the
+   * next token. All tokens must be of the same user.
+   *
+   * @param supplier is called on the client's threads, and must not block or throw
+   */
+  public OnceFsBuilder tokenSupplier(Supplier<String> supplier) {
+    tokenSupplier = Objects.requireNonNull(supplier, "supplier");
     return this;
   }
 
@@ -141,6 +157,9 @@ public final class OnceFsBuilder {
 
   private Credentials credentials() {
     try {
+      if (tokenSupplier != null) {
+        return Credentials.forClient(tls, tokenSupplier);
+      }
       return tls.directory() == null && tls.token().isEmpty()
           ? Credentials.processDefault()
           : Credentials.forClient(tls);

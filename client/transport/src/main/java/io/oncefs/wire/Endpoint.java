@@ -47,6 +47,9 @@ public final class Endpoint {
   private CallFailure lastFailureKind = CallFailure.UNREACHABLE;
   private boolean closed;
 
+  /** The bearer token when the last channel was created. The backoff does not hold for another. */
+  private String lastToken = "";
+
   /**
    * @param role the role that the server's certificate must have
    */
@@ -69,9 +72,11 @@ public final class Endpoint {
     ManagedChannel current = channel;
     if (current == null) {
       long waited = network.host().clock().nanos() - failedAtNanos;
-      if (backoffNanos > waited) {
+      String token = network.credentials().bearerToken();
+      if (backoffNanos > waited && token.equals(lastToken)) {
         throw new Unreachable(lastFailure, lastFailureKind);
       }
+      lastToken = token;
       current = connect();
       channel = current;
     }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -57,6 +58,7 @@ public final class Credentials {
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
   private volatile @Nullable CertificateFiles files;
   private final Map<X509Certificate, Verified> verified = new ConcurrentHashMap<>();
+  private volatile @Nullable Supplier<String> tokens;
   private String fingerprint = "";
 
   private Credentials(TlsSettings settings, @Nullable Path directory, @Nullable Role serverRole) {
@@ -78,6 +80,18 @@ public final class Credentials {
               + " cluster's ca.crt");
     }
     return load(settings, null, List.of("admin", "chunkserver"));
+  }
+
+  /** Loads the identity of a client that asks for its bearer token whenever it connects. */
+  public static Credentials forClient(TlsSettings settings, Supplier<String> tokens)
+      throws IOException {
+    TlsSettings first = settings.withToken(tokens.get());
+    if (first.token().isEmpty()) {
+      throw new IOException("the supplied bearer token is empty");
+    }
+    Credentials credentials = forClient(first);
+    credentials.tokens = tokens;
+    return credentials;
   }
 
   private static Credentials load(TlsSettings settings, @Nullable Role role, List<String> choices)
@@ -184,7 +198,11 @@ public final class Credentials {
 
   /** Returns the bearer token to present to masters; empty if there is none. */
   public String bearerToken() {
-    return connectsWithTls() ? files().token() : "";
+    if (!connectsWithTls()) {
+      return "";
+    }
+    Supplier<String> supplier = tokens;
+    return supplier == null ? files().token() : supplier.get().strip();
   }
 
   /** Returns when this process's certificate expires, or all the authorities, if that is sooner. */

@@ -36,6 +36,7 @@ enum Layer {
       "protocol",
       "common"),
   CLIENT_METRICS("client"),
+  CLIENT_NIO("client"),
   CLIENT_HADOOP("client", "common"),
 
   MASTER_MODEL("protocol", "common"),

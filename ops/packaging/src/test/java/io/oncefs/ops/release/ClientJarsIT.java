@@ -8,6 +8,7 @@ import io.oncefs.ops.cluster.Ports;
 import java.io.File;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Path;
+import java.nio.file.spi.FileSystemProvider;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -49,6 +50,8 @@ class ClientJarsIT {
               .map(ZipEntry::getName)
               .filter(name -> name.matches(".*\\.class|META-INF/(native|services)/.+"))
               .filter(name -> !name.matches("(META-INF/\\w+/(lib)?)?io[/._]oncefs[/._].*"))
+              .filter(
+                  name -> !name.equals("META-INF/services/" + FileSystemProvider.class.getName()))
               .toList());
     }
   }

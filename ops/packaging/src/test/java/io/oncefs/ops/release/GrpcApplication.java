@@ -9,6 +9,9 @@ import io.oncefs.client.OnceFs;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -37,9 +40,10 @@ public final class GrpcApplication {
     new Random(1).nextBytes(data);
     try (OnceFs fs = OnceFs.connect(args[0])) {
       fs.append("/data", data);
-      try (InputStream in = fs.open("/data")) {
-        System.out.println("read back: " + Arrays.equals(data, in.readAllBytes()));
-      }
+    }
+    try (InputStream in =
+        Files.newInputStream(Path.of(URI.create("oncefs://" + args[0] + "/data")))) {
+      System.out.println("read back: " + Arrays.equals(data, in.readAllBytes()));
     }
     Class<?> epoll =
         Class.forName("io.oncefs.shaded.io.grpc.netty.shaded.io.netty.channel.epoll.Epoll");

@@ -1,0 +1,178 @@
+package io.oncefs.client.nio;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
+import io.oncefs.client.FileCondition;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.FilePermissions;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessMode;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.CopyOption;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies or moves one file or directory. Within a file system, a copy is a clone and a move is a
+ * rename. Between two, the bytes pass through this process.
+ */
+record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options) {
+  Transfer {
+    for (CopyOption each : options) {
+      if (!(each instanceof StandardCopyOption || each instanceof LinkOption)) {
+        throw new UnsupportedOperationException("OnceFS does not support " + each);
+      }
+    }
+  }
+
+  void copy() throws IOException {
+    if (options.contains(ATOMIC_MOVE)) {
+      throw new UnsupportedOperationException("ATOMIC_MOVE is not an option of a copy");
+    }
+    try {
+      copy(source.stat(), options.contains(COPY_ATTRIBUTES));
+    } catch (OnceFsException failed) {
+      throw Errors.convert(source, target, failed);
+    }
+  }
+
+  private void copy(FileInfo file, boolean withAttributes) throws IOException {
+    FileInfo existing = findTarget();
+    if (isSame(file, existing)) {
+      return;
+    }
+    checkReplaceable(existing, options.contains(REPLACE_EXISTING));
+    OnceFs from = source.getFileSystem().client();
+    OnceFs to = target.getFileSystem().client();
+    String path = target.clientPath();
+    FilePermissions permissions = from.permissions(file.path());
+    if (file.directory()) {
+      delete(existing);
+      to.mkdir(path);
+      to.chmod(path, permissions.mode());
+    } else if (isWithinOneFileSystem()) {
+      if (existing != null) {
+        // An unreadable source must not cost the target.
+        Modes.checkAccess(source, List.of(AccessMode.READ));
+      }
+      delete(existing);
+      to.clone(file.path(), path);
+    } else {
+      upload(from, file, existing, permissions.mode());
+    }
+    if (withAttributes) {
+      to.setModifiedTime(path, file.modifiedMillis());
+      to.setPermissions(path, permissions);
+    }
+  }
+
+  /** Replaces a file atomically, because both file systems may be the same cluster. */
+  private void upload(OnceFs from, FileInfo file, @Nullable FileInfo existing, int mode)
+      throws IOException {
+    if (existing != null && existing.directory()) {
+      delete(existing);
+    }
+    OnceFs to = target.getFileSystem().client();
+    try (InputStream in = from.open(file.id())) {
+      to.newFile(target.clientPath()).parents(false).overwrite(existing != null).put(in);
+    }
+    to.chmod(target.clientPath(), mode);
+  }
+
+  void move() throws IOException {
+    FileInfo file = source.stat();
+    try {
+      if (isWithinOneFileSystem()) {
+        rename(file);
+      } else {
+        copyAndDelete(file);
+      }
+    } catch (OnceFsException failed) {
+      throw Errors.convert(source, target, failed);
+    }
+  }
+
+  private void rename(FileInfo file) throws IOException {
+    FileInfo existing = findTarget();
+    if (isSame(file, existing)) {
+      return;
+    }
+    boolean atomic = options.contains(ATOMIC_MOVE);
+    boolean replace = atomic || options.contains(REPLACE_EXISTING);
+    checkReplaceable(existing, replace);
+    OnceFs fs = source.getFileSystem().client();
+    String path = target.clientPath();
+    if (replace && !file.directory() && (existing == null || !existing.directory())) {
+      fs.replace(file.path(), path);
+      return;
+    }
+    if (existing != null && atomic) {
+      throw notAtomic("only a file can replace a file atomically");
+    }
+    // The rename refuses to move a directory into itself, so the target must stay.
+    if (!path.startsWith(file.path() + "/")) {
+      delete(existing);
+    }
+    fs.rename(file.path(), path);
+  }
+
+  private void copyAndDelete(FileInfo file) throws IOException {
+    if (options.contains(ATOMIC_MOVE)) {
+      throw notAtomic("the paths are in different file systems");
+    }
+    OnceFs from = source.getFileSystem().client();
+    if (file.directory() && !from.list(file.path(), "", 1).isEmpty()) {
+      throw new DirectoryNotEmptyException(source.toString());
+    }
+    copy(file, true);
+    // Keeps a source that has grown, or that the copy has replaced.
+    from.delete(
+        file.path(),
+        false,
+        file.directory()
+            ? FileCondition.ifId(file.id())
+            : FileCondition.ifIdAndLength(file.id(), file.length()));
+  }
+
+  private boolean isWithinOneFileSystem() {
+    return source.getFileSystem().equals(target.getFileSystem());
+  }
+
+  private boolean isSame(FileInfo file, @Nullable FileInfo existing) {
+    return existing != null && existing.id() == file.id() && isWithinOneFileSystem();
+  }
+
+  private @Nullable FileInfo findTarget() throws IOException {
+    try {
+      return target.stat();
+    } catch (NoSuchFileException missing) {
+      return null;
+    }
+  }
+
+  private void checkReplaceable(@Nullable FileInfo existing, boolean replace) throws IOException {
+    if (existing != null && !replace) {
+      throw new FileAlreadyExistsException(target.toString());
+    }
+  }
+
+  private void delete(@Nullable FileInfo existing) throws IOException {
+    if (existing != null) {
+      target.run((fs, at) -> fs.delete(at, false));
+    }
+  }
+
+  private AtomicMoveNotSupportedException notAtomic(String reason) {
+    return new AtomicMoveNotSupportedException(source.toString(), target.toString(), reason);
+  }
+}

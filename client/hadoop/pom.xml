@@ -17,7 +17,7 @@
 
   <properties>
     <shaded.module.name>io.oncefs.hadoop</shaded.module.name>
-    <!-- The oldest Hadoop that the connector supports. -->
+    <!-- For compiling only. The tests in ops/interop/spark3 check that the jar links with Hadoop 3.3.4. -->
     <hadoop.version>3.4.1</hadoop.version>
   </properties>
 

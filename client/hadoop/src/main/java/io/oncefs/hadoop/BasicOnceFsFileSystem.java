@@ -7,7 +7,6 @@ import io.oncefs.client.IsADirectory;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
-import io.oncefs.client.OnceFsException;
 import io.oncefs.client.ReadChannel;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,7 +31,6 @@ import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FSDataOutputStreamBuilder;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
-
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.MultipartUploaderBuilder;
 import org.apache.hadoop.fs.Options;
@@ -49,7 +48,11 @@ import org.apache.hadoop.util.Progressable;
 import org.apache.hadoop.util.functional.RemoteIterators;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link OnceFsFileSystem}, except for its {@code LeaseRecoverable} interface. */
+/**
+ * Implements {@link OnceFsFileSystem}, except for its {@code LeaseRecoverable} interface. It loads
+ * on every supported Hadoop without preparation, so {@code fs.oncefs.impl} can name it where
+ * Hadoop's service loader does not see the jar.
+ */
 public sealed class BasicOnceFsFileSystem extends FileSystem permits OnceFsFileSystem {
   /** The URI scheme. */
   public static final String SCHEME = "oncefs";
@@ -71,8 +74,11 @@ public sealed class BasicOnceFsFileSystem extends FileSystem permits OnceFsFileS
           CommonPathCapabilities.FS_PERMISSIONS,
           CommonPathCapabilities.FS_TRUNCATE,
           CommonPathCapabilities.FS_XATTRS,
-          CommonPathCapabilities.LEASE_RECOVERABLE,
           WRITER_OPTION);
+
+  static {
+    HadoopCompatibility.prepare();
+  }
 
   private record Connection(Session session, OutputStreams outputs) {}
 
@@ -118,11 +124,9 @@ public sealed class BasicOnceFsFileSystem extends FileSystem permits OnceFsFileS
 
   @Override
   public @Nullable Token<?> getDelegationToken(@Nullable String renewer) throws IOException {
-    try {
-      return DelegationTokens.issue(session(), renewer);
-    } catch (OnceFsException failed) {
-      throw Errors.convert("/", failed);
-    }
+    return session()
+        .call("/", () -> Optional.ofNullable(DelegationTokens.issue(session(), renewer)))
+        .orElse(null);
   }
 
   @Override
@@ -169,11 +173,11 @@ public sealed class BasicOnceFsFileSystem extends FileSystem permits OnceFsFileS
   @Override
   public FSDataInputStream open(PathHandle handle, int bufferSize) throws IOException {
     FileInfo file = FileHandle.resolve(session(), handle);
-    return Errors.call(file.path(), () -> stream(file.path(), client().channel(file.id())));
+    return session().call(file.path(), () -> stream(file.path(), client().channel(file.id())));
   }
 
   private FSDataInputStream stream(String path, ReadChannel channel) throws IOException {
-    return new FSDataInputStream(new OnceFsInputStream(path, channel, statistics));
+    return new FSDataInputStream(new OnceFsInputStream(session(), path, channel, statistics));
   }
 
   @Override
@@ -298,7 +302,7 @@ public sealed class BasicOnceFsFileSystem extends FileSystem permits OnceFsFileS
   }
 
   /** Returns whether the last stream on the file was closed, or its lease recovered. */
-public boolean isFileClosed(Path path) throws IOException {
+  public boolean isFileClosed(Path path) throws IOException {
     FileInfo file = read(path, Namespace::stat);
     if (file.directory()) {
       throw Errors.notAFile(file.path());
@@ -363,7 +367,7 @@ public boolean isFileClosed(Path path) throws IOException {
 
   @Override
   public void access(Path path, FsAction action) throws IOException {
-    Errors.run(name(path), () -> session().checkAccess(name(path), action));
+    session().run(name(path), () -> session().checkAccess(name(path), action));
   }
 
   @Override
@@ -536,19 +540,19 @@ public boolean isFileClosed(Path path) throws IOException {
   private <T> T read(Path path, PathCall<T> call) throws IOException {
     statistics.incrementReadOps(1);
     String name = name(path);
-    return Errors.call(name, () -> call.run(client(), name));
+    return session().call(name, () -> call.run(client(), name));
   }
 
   private <T> T write(Path path, PathCall<T> call) throws IOException {
     statistics.incrementWriteOps(1);
     String name = name(path);
-    return Errors.call(name, () -> call.run(client(), name));
+    return session().call(name, () -> call.run(client(), name));
   }
 
   private void change(Path path, PathAction action) throws IOException {
     statistics.incrementWriteOps(1);
     String name = name(path);
-    Errors.run(name, () -> action.run(client(), name));
+    session().run(name, () -> action.run(client(), name));
   }
 
   /** Returns the OnceFS path for a Hadoop path. */

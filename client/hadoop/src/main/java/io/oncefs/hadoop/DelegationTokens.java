@@ -14,7 +14,6 @@ import java.net.URI;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.security.AccessControlException;
-import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.SecretManager;
 import org.apache.hadoop.security.token.Token;
 import org.apache.hadoop.security.token.TokenRenewer;
@@ -54,18 +53,6 @@ public final class DelegationTokens extends TokenRenewer {
         new Text(session.uri().toString()));
   }
 
-  /** Adds the user's delegation token for the service, if there is one. */
-  static ClusterSettings apply(
-      ClusterSettings settings, UserGroupInformation user, String service) {
-    for (Token<?> each : user.getTokens()) {
-      if (OnceFsTokenIdentifier.KIND.equals(each.getKind())
-          && service.equals(each.getService().toString())) {
-        return settings.withToken(secret(each));
-      }
-    }
-    return settings;
-  }
-
   @Override
   public boolean handleKind(Text kind) {
     return OnceFsTokenIdentifier.KIND.equals(kind);
@@ -98,7 +85,8 @@ public final class DelegationTokens extends TokenRenewer {
   /** A token may renew and revoke itself, so the renewer needs no identity of its own. */
   private static SharedClient connectWith(Token<?> token, Configuration conf) throws IOException {
     URI cluster = URI.create(token.getService().toString());
-    return SharedClient.acquire(ClusterSettings.of(cluster, conf).withToken(secret(token)));
+    return SharedClient.acquire(
+        new SharedClient.Key(ClusterSettings.of(cluster, conf).withToken(secret(token)), null));
   }
 
   private static TokenInfo describe(OnceFs fs, String secret) throws OnceFsException {
@@ -109,7 +97,7 @@ public final class DelegationTokens extends TokenRenewer {
         .orElseThrow(() -> new NotFound("token " + id + " has expired or was revoked"));
   }
 
-  private static String secret(Token<?> token) {
+  static String secret(Token<?> token) {
     return new String(token.getPassword(), UTF_8);
   }
 }

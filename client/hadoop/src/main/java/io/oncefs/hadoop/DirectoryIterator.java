@@ -62,7 +62,7 @@ final class DirectoryIterator implements RemoteIterator<OnceFsFileStatus> {
   @Override
   public boolean hasNext() throws IOException {
     while (fetched.isEmpty() && !ended) {
-      Errors.run(path, this::fetch);
+      session.run(path, this::fetch);
     }
     return !fetched.isEmpty();
   }

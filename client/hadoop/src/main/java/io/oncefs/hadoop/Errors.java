@@ -34,22 +34,6 @@ final class Errors {
     void run() throws IOException;
   }
 
-  static <T> T call(String path, Call<T> call) throws IOException {
-    try {
-      return call.run();
-    } catch (OnceFsException failed) {
-      throw convert(path, failed);
-    }
-  }
-
-  static void run(String path, Action action) throws IOException {
-    try {
-      action.run();
-    } catch (OnceFsException failed) {
-      throw convert(path, failed);
-    }
-  }
-
   /** Returns the exception itself if Hadoop has no type for it. */
   static IOException convert(String path, OnceFsException failed) {
     String message = failed.getMessage();

@@ -37,7 +37,7 @@ final class FileHandle {
       throw new InvalidPathHandleException("not a handle of a OnceFS file");
     }
     FileInfo file =
-        Errors.call("file " + fields[0], () -> session.client().stat(Long.parseLong(fields[0])));
+        session.call("file " + fields[0], () -> session.client().stat(Long.parseLong(fields[0])));
     if (!fields[1].equals(ANY) && !fields[1].equals(session.etag(file))) {
       throw new InvalidPathHandleException(file.path() + " has changed");
     }

@@ -15,14 +15,26 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.fs.XAttrSetFlag;
 import org.apache.hadoop.fs.permission.FsAction;
+import org.apache.hadoop.util.ReflectionUtils;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code FileContext} view of OnceFS. Unlike its base class, it renames atomically. */
 public final class OnceFsAbstractFileSystem extends DelegateToFileSystem {
+  static {
+    HadoopCompatibility.prepare();
+  }
+
   /** Hadoop calls this for {@code fs.AbstractFileSystem.oncefs.impl}. */
   public OnceFsAbstractFileSystem(URI uri, Configuration conf)
       throws IOException, URISyntaxException {
-    super(uri, new OnceFsFileSystem(), conf, OnceFsFileSystem.SCHEME, false);
+    // With `new`, the verifier would load the file system's class before the static initializer
+    // runs.
+    super(
+        uri,
+        ReflectionUtils.newInstance(OnceFsFileSystem.class, conf),
+        conf,
+        OnceFsFileSystem.SCHEME,
+        false);
   }
 
   @Override
@@ -85,10 +97,10 @@ public final class OnceFsAbstractFileSystem extends DelegateToFileSystem {
   @Override
   public void msync() {}
 
-  private OnceFsFileSystem delegate(Path... paths) {
+  private BasicOnceFsFileSystem delegate(Path... paths) {
     for (Path each : paths) {
       checkPath(each);
     }
-    return (OnceFsFileSystem) fsImpl;
+    return (BasicOnceFsFileSystem) fsImpl;
   }
 }

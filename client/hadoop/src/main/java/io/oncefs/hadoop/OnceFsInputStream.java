@@ -2,7 +2,6 @@ package io.oncefs.hadoop;
 
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.ReadChannel;
-import io.oncefs.runtime.real.DaemonPool;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,9 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import org.apache.hadoop.fs.ByteBufferPositionedReadable;
@@ -23,7 +19,6 @@ import org.apache.hadoop.fs.FSInputStream;
 import org.apache.hadoop.fs.FileRange;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.StreamCapabilities;
-import org.apache.hadoop.fs.VectoredReadUtils;
 import org.apache.hadoop.fs.statistics.IOStatistics;
 import org.apache.hadoop.fs.statistics.IOStatisticsSource;
 import org.apache.hadoop.fs.statistics.StreamStatisticNames;
@@ -43,9 +38,7 @@ final class OnceFsInputStream extends FSInputStream
         IOStatisticsSource {
   private static final int COPY_BYTES = 64 << 10;
 
-  /** Its threads are daemons, and end when they are idle. */
-  private static final Executor VECTORED_READS = DaemonPool.of("oncefs-vectored-read", 16);
-
+  private final Session session;
   private final String path;
   private final ReadChannel channel;
   private final FileSystem.Statistics statistics;
@@ -60,8 +53,10 @@ final class OnceFsInputStream extends FSInputStream
   /** Reads from the position on; null after a seek. */
   private @Nullable InputStream sequential;
 
-  OnceFsInputStream(String path, ReadChannel channel, FileSystem.Statistics statistics)
+  OnceFsInputStream(
+      Session session, String path, ReadChannel channel, FileSystem.Statistics statistics)
       throws IOException {
+    this.session = session;
     this.path = path;
     this.channel = channel;
     this.statistics = statistics;
@@ -75,7 +70,7 @@ final class OnceFsInputStream extends FSInputStream
       throw new EOFException(FSExceptionMessages.NEGATIVE_SEEK + ": " + target);
     }
     if (target > knownLength) {
-      knownLength = Errors.call(path, channel::size);
+      knownLength = session.call(path, channel::size);
       if (target > knownLength) {
         throw new EOFException(FSExceptionMessages.CANNOT_SEEK_PAST_EOF + ": " + target);
       }
@@ -108,7 +103,7 @@ final class OnceFsInputStream extends FSInputStream
   public synchronized long skip(long count) throws IOException {
     checkOpen();
     if (count > knownLength - position) {
-      knownLength = Errors.call(path, channel::size);
+      knownLength = session.call(path, channel::size);
     }
     long skipped = Math.max(0, Math.min(count, knownLength - position));
     seek(position + skipped);
@@ -168,7 +163,7 @@ final class OnceFsInputStream extends FSInputStream
     if (at < 0) {
       throw new EOFException(FSExceptionMessages.NEGATIVE_SEEK + ": " + at);
     }
-    return counted(Errors.call(path, () -> channel.read(buffer, at)));
+    return counted(session.call(path, () -> channel.read(buffer, at)));
   }
 
   @Override
@@ -187,21 +182,7 @@ final class OnceFsInputStream extends FSInputStream
   public void readVectored(List<? extends FileRange> ranges, IntFunction<ByteBuffer> allocate)
       throws IOException {
     checkOpen();
-    for (FileRange range : VectoredReadUtils.validateAndSortRanges(ranges, Optional.empty())) {
-      ByteBuffer buffer = allocate.apply(range.getLength());
-      buffer.limit(range.getLength());
-      CompletableFuture<ByteBuffer> result = new CompletableFuture<>();
-      range.setData(result);
-      VECTORED_READS.execute(
-          () -> {
-            try {
-              readFully(range.getOffset(), buffer);
-              result.complete(buffer.flip());
-            } catch (IOException | RuntimeException | Error failed) {
-              result.completeExceptionally(failed);
-            }
-          });
-    }
+    VectoredReads.start(this, ranges, allocate);
   }
 
   @Override

@@ -1,5 +1,11 @@
 package io.oncefs.hadoop;
 
+import io.oncefs.client.Appender;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.QuotaExceeded;
+import io.oncefs.client.WriterExpired;
+import io.oncefs.client.WriterFenced;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Locale;
@@ -12,6 +18,8 @@ import org.apache.hadoop.fs.statistics.IOStatistics;
 import org.apache.hadoop.fs.statistics.IOStatisticsSource;
 import org.apache.hadoop.fs.statistics.StreamStatisticNames;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends to a file. {@code hflush} and {@code hsync} are the same: both return when all bytes are
@@ -19,7 +27,11 @@ import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
  */
 final class OnceFsOutputStream extends OutputStream
     implements Syncable, StreamCapabilities, IOStatisticsSource {
+  private static final Logger LOG = LoggerFactory.getLogger(OnceFsOutputStream.class);
+
+  private final Session session;
   private final String path;
+  private final Appender appender;
   private final OutputStream out;
   private final Errors.Action sync;
   private final Errors.Action afterClose;
@@ -28,18 +40,36 @@ final class OnceFsOutputStream extends OutputStream
   private final byte[] oneByte = new byte[1];
   private boolean closed;
 
+  /** The failure to close a stream that was fenced after all its bytes were stored. */
+  static final class LeaseLost extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    LeaseLost(String path, OnceFsException cause) {
+      super(
+          path
+              + ": the stream's bytes are stored, but its lease was recovered or taken by another"
+              + " stream",
+          cause);
+    }
+  }
+
   /**
+   * @param out writes through the appender, and closes it
    * @param sync waits until all that was written to {@code out} is durable
    * @param afterClose runs if {@code out} was closed without a failure
    * @param open the set that this stream leaves when it is closed
    */
   OnceFsOutputStream(
+      Session session,
       String path,
+      Appender appender,
       OutputStream out,
       Errors.Action sync,
       Errors.Action afterClose,
       Set<OnceFsOutputStream> open) {
+    this.session = session;
     this.path = path;
+    this.appender = appender;
     this.out = out;
     this.sync = sync;
     this.afterClose = afterClose;
@@ -55,7 +85,7 @@ final class OnceFsOutputStream extends OutputStream
   @Override
   public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
     checkOpen();
-    Errors.run(path, () -> out.write(bytes, offset, length));
+    session.run(path, () -> out.write(bytes, offset, length));
     bytesWritten.addAndGet(length);
   }
 
@@ -63,7 +93,7 @@ final class OnceFsOutputStream extends OutputStream
   @Override
   public synchronized void flush() throws IOException {
     if (!closed) {
-      Errors.run(path, out::flush);
+      session.run(path, out::flush);
     }
   }
 
@@ -75,7 +105,7 @@ final class OnceFsOutputStream extends OutputStream
   @Override
   public void hsync() throws IOException {
     checkOpen();
-    Errors.run(path, sync);
+    session.run(path, sync);
   }
 
   @Override
@@ -83,8 +113,31 @@ final class OnceFsOutputStream extends OutputStream
     if (!closed) {
       closed = true;
       open.remove(this);
-      Errors.run(path, out::close);
-      Errors.run(path, afterClose);
+      session.run(path, this::syncAndClose);
+      session.run(path, afterClose);
+    }
+  }
+
+  private void syncAndClose() throws IOException {
+    try (out) {
+      appender.flush();
+      long acknowledged = appender.lastSequence();
+      sync.run();
+      // A record that is acknowledged now would have proved the lease.
+      if (appender.lastSequence() == acknowledged) {
+        checkLease();
+      }
+    }
+  }
+
+  /** Resolving a sequence fails if the writer was fenced. This one is never used. */
+  private void checkLease() throws IOException {
+    try {
+      appender.resolve(Appender.SEQUENCE_MAX);
+    } catch (WriterFenced | WriterExpired fenced) {
+      throw new LeaseLost(path, fenced);
+    } catch (QuotaExceeded | PermissionDenied refused) {
+      LOG.debug("{} is complete, but its lease cannot be checked", path, refused);
     }
   }
 

@@ -13,6 +13,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.QuotaExceeded;
+import io.oncefs.client.WriterFenced;
 import io.oncefs.client.WriterInfo;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
@@ -96,7 +97,7 @@ final class OutputStreams implements Closeable {
     EnumSet<CreateFlag> flags = request.flags();
     CreateFlag.validate(flags);
     statistics.incrementWriteOps(1);
-    return Errors.call(
+    return session.call(
         path,
         () ->
             flags.contains(CreateFlag.CREATE)
@@ -230,10 +231,12 @@ final class OutputStreams implements Closeable {
     OnceFsOutputStream stream;
     if (request.writer() == null) {
       AppendStream out = appender.outputStream();
-      stream = new OnceFsOutputStream(file.path(), out, out::sync, afterClose, open);
+      stream =
+          new OnceFsOutputStream(session, file.path(), appender, out, out::sync, afterClose, open);
     } else {
       RepeatableOutput out = new RepeatableOutput(appender, file.chunkBytes());
-      stream = new OnceFsOutputStream(file.path(), out, out::sync, afterClose, open);
+      stream =
+          new OnceFsOutputStream(session, file.path(), appender, out, out::sync, afterClose, open);
       length = Math.max(0, length - out.storedBytes());
     }
     open.add(stream);
@@ -300,6 +303,10 @@ final class OutputStreams implements Closeable {
     }
     fenceAll(writers);
     fs.seal(file.id());
+    if (session.hasStableTimes()) {
+      // A fenced stream opens an empty chunk when it tries to write or close.
+      markClosed(fs, file);
+    }
   }
 
   /**
@@ -313,7 +320,7 @@ final class OutputStreams implements Closeable {
         if (each.named()
             && each.state() == WriterInfo.State.ACTIVE
             && !each.writer().equals(RECOVERED)) {
-          writers.fence(each.writer());
+          fence(writers, each.writer());
         }
       } catch (PermissionDenied anotherUsers) {
         denied = anotherUsers;
@@ -324,6 +331,15 @@ final class OutputStreams implements Closeable {
     }
   }
 
+  private static void fence(FileWriters writers, String name) throws OnceFsException {
+    try {
+      writers.fence(name);
+    } catch (WriterFenced epochChanged) {
+      // A stream was opened meanwhile, or has checked its lease.
+      writers.fence(name);
+    }
+  }
+
   /** Closes the streams that are still open, and throws the first failure. */
   @Override
   public void close() throws IOException {
@@ -331,8 +347,8 @@ final class OutputStreams implements Closeable {
     for (OnceFsOutputStream each : open) {
       try {
         each.close();
-      } catch (FileNotFoundException deleted) {
-        LOG.debug("an open file was deleted", deleted);
+      } catch (FileNotFoundException | OnceFsOutputStream.LeaseLost abandoned) {
+        LOG.debug("an open file was deleted or taken over", abandoned);
       } catch (IOException failed) {
         first = first == null ? failed : first;
       }

@@ -4,8 +4,10 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.Identity;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,8 +21,11 @@ import org.apache.hadoop.security.UserGroupInformation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file system's access to a cluster, for the Hadoop user who created it. It changes to another
- * client when that user's delegation token is replaced.
+ * One file system's access to a cluster, for the Hadoop user who created it. Its client follows
+ * that user's delegation token. A token of another owner gets another client.
+ *
+ * <p>The clients are released when the session is closed or garbage-collected. Streams therefore
+ * hold their session, and operations run in {@link #call} or {@link #run}.
  */
 final class Session implements Closeable {
   private static final int STABLE_TIMES_LEVEL = 4;
@@ -30,7 +35,9 @@ final class Session implements Closeable {
   private final UserGroupInformation user;
 
   /** Earlier clients stay, because streams may still use them. */
-  private final Map<ClusterSettings, SharedClient> clients = new HashMap<>();
+  private final Map<SharedClient.Key, SharedClient> clients = new HashMap<>();
+
+  private SharedClient.@Nullable Key currentKey;
 
   private volatile @Nullable Identity identity;
   private volatile @Nullable Boolean hasStableTimes;
@@ -56,14 +63,40 @@ final class Session implements Closeable {
     if (closed) {
       throw new IOException("Filesystem closed");
     }
-    ClusterSettings settings = DelegationTokens.apply(configured, user, uri.toString());
-    SharedClient client = clients.get(settings);
+    SharedClient.Key key = new SharedClient.Key(configured, UserToken.of(user, uri.toString()));
+    SharedClient client = clients.get(key);
     if (client == null) {
-      client = SharedClient.acquire(settings);
-      clients.put(settings, client);
+      client = SharedClient.acquire(key);
+      clients.put(key, client);
+    }
+    if (!key.equals(currentKey)) {
+      currentKey = key;
       identity = null;
     }
     return client.get();
+  }
+
+  /**
+   * Runs an operation on a path, keeps the clients open meanwhile, and converts their exceptions.
+   */
+  <T extends @Nullable Object> T call(String path, Errors.Call<T> call) throws IOException {
+    try {
+      return call.run();
+    } catch (OnceFsException failed) {
+      throw Errors.convert(path, failed);
+    } finally {
+      Reference.reachabilityFence(this);
+    }
+  }
+
+  /** Like {@link #call}, for an operation without a result. */
+  void run(String path, Errors.Action action) throws IOException {
+    call(
+        path,
+        () -> {
+          action.run();
+          return true;
+        });
   }
 
   /** Returns who the cluster takes this session for. */

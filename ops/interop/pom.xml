@@ -20,6 +20,7 @@
     <module>cluster</module>
     <module>hadoop</module>
     <module>spark</module>
+    <module>spark3</module>
     <module>flink</module>
     <module>kafka</module>
     <module>s3</module>

@@ -14,6 +14,11 @@
   <name>OnceFS interoperability tests: Spark</name>
   <description>Runs Spark and Delta Lake on the shaded Hadoop connector.</description>
 
+  <properties>
+    <!-- Spark runs in the test process. -->
+    <test.vm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 --add-opens=java.base/java.net=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.vm>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>

@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three masters and some chunkservers on loopback, started with the scripts of the built
- * distribution. The cluster is stopped and deleted when it is closed or the JVM exits.
+ * Masters and chunkservers on loopback, started with the scripts of the built distribution. The
+ * cluster is stopped and deleted when it is closed or the JVM exits.
  *
  * <p>With {@code -Doncefs.test.cluster=DIR}, {@link #start} uses the cluster that runs in that
  * deployment directory instead, and leaves it running.
@@ -46,25 +46,34 @@ public final class LiveCluster implements AutoCloseable {
     this.owned = new AtomicBoolean(owned);
   }
 
-  /** Starts a plaintext cluster. */
+  /** Starts a plaintext cluster with three masters. */
   public static LiveCluster start(int chunkservers) throws IOException, InterruptedException {
-    String running = System.getProperty("oncefs.test.cluster");
-    return running == null ? create(chunkservers, false) : new LiveCluster(Path.of(running), false);
+    return start(3, chunkservers, false);
   }
 
-  /** Starts a cluster that requires TLS. */
+  /** Starts a cluster with three masters that requires TLS. */
   public static LiveCluster startSecure(int chunkservers) throws IOException, InterruptedException {
-    String running = System.getProperty("oncefs.test.secure.cluster");
-    return running == null ? create(chunkservers, true) : new LiveCluster(Path.of(running), false);
+    return start(3, chunkservers, true);
   }
 
-  private static LiveCluster create(int chunkservers, boolean secure)
+  /** Starts one master and two chunkservers, which is enough for a test that kills none. */
+  public static LiveCluster startSmall(boolean secure) throws IOException, InterruptedException {
+    return start(1, 2, secure);
+  }
+
+  private static LiveCluster start(int masters, int chunkservers, boolean secure)
       throws IOException, InterruptedException {
+    String running =
+        System.getProperty(secure ? "oncefs.test.secure.cluster" : "oncefs.test.cluster");
+    if (running != null) {
+      return new LiveCluster(Path.of(running), false);
+    }
     LiveCluster cluster = new LiveCluster(Files.createTempDirectory("oncefs-cluster"), true);
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
     int port = reservePorts();
     List<String> bootstrap =
-        new ArrayList<>(List.of("bootstrap-quorum", "--local=3", "--port=" + port, cluster.dir()));
+        new ArrayList<>(
+            List.of("bootstrap-quorum", "--local=" + masters, "--port=" + port, cluster.dir()));
     if (secure) {
       bootstrap.add("--secure");
     }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.hadoop.OnceFsFileSystem;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -146,6 +147,42 @@ class FileSystemTest {
       next.writeBytes("next");
     }
     assertEquals("keptnext", read(file));
+  }
+
+  @Test
+  void aFencedStreamFailsToCloseAndLeavesTheFileAsItIs() throws Exception {
+    LeaseRecoverable leases = (LeaseRecoverable) fs;
+    FSDataOutputStream creator = fs.create(file);
+    creator.writeBytes("a");
+    creator.hsync();
+    leases.recoverLease(file);
+    FSDataOutputStream second = fs.append(file);
+    second.writeBytes("b");
+    second.hsync();
+    assertThrows(IOException.class, creator::close);
+    assertFalse(leases.isFileClosed(file));
+
+    FSDataOutputStream third = fs.append(file);
+    assertThrows(IOException.class, second::close);
+    assertFalse(leases.isFileClosed(file));
+    third.writeBytes("c");
+    third.hsync();
+    try (OnceFs client = SharedCluster.get().client()) {
+      // Only the recovery has sealed a chunk.
+      assertEquals(2, client.stat(file.toUri().getPath()).chunks());
+    }
+
+    leases.recoverLease(file);
+    assertThrows(IOException.class, third::close);
+    assertTrue(leases.isFileClosed(file));
+    assertEquals("abc", read(file));
+  }
+
+  @Test
+  void theSchemeGivesTheReleasedClassEvenWithoutDefaultResources() throws Exception {
+    assertEquals(
+        OnceFsFileSystem.class, FileSystem.getFileSystemClass("oncefs", new Configuration(false)));
+    assertTrue(LeaseRecoverable.class.isAssignableFrom(OnceFsFileSystem.class));
   }
 
   @Test
@@ -425,7 +462,9 @@ class FileSystemTest {
   @Test
   void closingTheFileSystemStoresItsOpenStreamsAndLeavesOthersUsable() throws Exception {
     FileSystem own = FileSystem.newInstance(SharedCluster.ROOT, fs.getConf());
-    own.create(file).writeBytes("buffered");
+    // A fenced stream that has lost no bytes does not fail the close.
+    own.create(file);
+    own.append(file).writeBytes("buffered");
     own.close();
     assertThrows(IOException.class, () -> own.getFileStatus(file));
     assertEquals("buffered", read(file));
@@ -438,8 +477,7 @@ class FileSystemTest {
     Configuration conf = SharedCluster.configuration();
     assertThrows(IOException.class, () -> FileSystem.newInstance(URI.create("oncefs:///"), conf));
     conf.set("fs.oncefs.masters", masters);
-    for (String root :
-        List.of("oncefs://", "oncefs://" + masters.substring(0, masters.indexOf(',')))) {
+    for (String root : List.of("oncefs://", "oncefs://" + masters.split(",", -1)[0])) {
       Path path = new Path(root + file.toUri().getPath());
       try (FileSystem other = FileSystem.newInstance(path.toUri(), conf)) {
         assertEquals(path, other.getFileStatus(path).getPath());

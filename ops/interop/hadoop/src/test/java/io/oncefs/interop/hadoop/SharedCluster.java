@@ -21,7 +21,7 @@ final class SharedCluster {
 
   static synchronized LiveCluster get() throws Exception {
     if (cluster == null) {
-      cluster = LiveCluster.startSecure(3);
+      cluster = LiveCluster.startSmall(true);
     }
     return cluster;
   }

@@ -22,6 +22,7 @@ import org.apache.hadoop.fs.FsShell;
 import org.apache.hadoop.tools.DistCp;
 import org.apache.hadoop.util.ToolRunner;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ class ToolsTest {
   }
 
   @Test
+  @Tag("full")
   void distCpCopiesATreeInAndOut() throws Exception {
     distCp("-pt", tree.toUri().toString(), "oncefs://prod/distcp");
     Files.writeString(tree.resolve("empty"), "changed");

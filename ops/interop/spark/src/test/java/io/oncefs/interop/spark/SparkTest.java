@@ -22,10 +22,12 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.launcher.JavaModuleOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link SparkJob} in its own process, with the shaded connector as Spark's only addition. */
+@Tag("full")
 class SparkTest {
   private static final int FILES = 5;
   private static final int ROWS_PER_FILE = 2_000;

@@ -113,7 +113,7 @@ class NioProviderTest {
       assertEquals(
           List.of(),
           Thread.getAllStackTraces().keySet().stream()
-              .filter(each -> !before.contains(each) && each.getName().startsWith("oncefs-net"))
+              .filter(each -> !before.contains(each) && each.getName().contains("net-deadlines"))
               .toList());
     }
     assertThrows(FileSystemNotFoundException.class, () -> FileSystems.getFileSystem(uri));

@@ -101,6 +101,14 @@ public final class ReadChannel implements SeekableByteChannel {
   }
 
   /**
+   * Returns how many leading bytes have never changed. That is the {@link #size}, or the shortest
+   * length that the file was ever truncated to.
+   */
+  public long untruncatedSize() throws ClosedChannelException, OnceFsException {
+    return Math.min(size(), file.shortestTruncation());
+  }
+
+  /**
    * Opens a stream that reads ahead from an offset, as {@link OnceFs#open(String)} does. It ends at
    * a length that the file had while this channel was open, and is empty only if the file has no
    * byte at the offset now. The stream is independent of the channel and must be closed separately.

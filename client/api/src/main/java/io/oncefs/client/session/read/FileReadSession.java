@@ -71,6 +71,13 @@ public final class FileReadSession {
     return source.chunks().firstOffset();
   }
 
+  /**
+   * Returns the shortest length that a truncation left, as of the last {@link #length} or later.
+   */
+  public long shortestTruncation() {
+    return source.chunks().truncations().unchangedSince(0);
+  }
+
   public FileId file() {
     return source.chunks().file();
   }

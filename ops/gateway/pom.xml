@@ -21,6 +21,7 @@
     <jetty.version>12.1.16</jetty.version>
     <aws-sdk.version>2.61.4</aws-sdk.version>
     <jackson3.version>3.3.1</jackson3.version>
+    <aws-transfer-manager.version>2.59.7</aws-transfer-manager.version>
   </properties>
 
   <dependencies>
@@ -83,6 +84,30 @@
       <artifactId>url-connection-client</artifactId>
       <version>${aws-sdk.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
+      <version>${aws-sdk.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>netty-nio-client</artifactId>
+      <version>${aws-sdk.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3-transfer-manager</artifactId>
+      <version>${aws-transfer-manager.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 </project>

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
  *
  * <pre>
  * /.s3/keys/ID         an empty file with the key in its attributes; only gateways can reach it
+ * /.s3/keys/rules/     the rules of buckets; /.s3/rules/ on a plaintext cluster
  * /.s3/uploads/USER/   the user's unfinished uploads
  * </pre>
  *
@@ -51,6 +52,14 @@ public final class AccessKeys {
   /** Uses the client of an administrator, or of a gateway, which only reads. */
   public AccessKeys(OnceFs fs) {
     this.fs = fs;
+  }
+
+  /**
+   * Returns the directory for the rules of buckets. On a secure cluster, only gateways can reach
+   * it. Rules from before a move to TLS do not carry over, because nothing has proved their users.
+   */
+  public static String rulesDirectory(boolean secure) {
+    return (secure ? KEYS : HOME) + "/rules";
   }
 
   /** Whether a key was ever created. Revoking the last key does not open a gateway again. */

@@ -8,11 +8,13 @@ import io.oncefs.client.OnceFsBuilder;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.ops.gateway.protocol.Callers;
+import io.oncefs.ops.gateway.store.BucketRules;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.store.Staging;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.runtime.Clock;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,9 +28,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gateway's clients of the cluster. Its own identity only reads the access keys. On a secure
- * cluster, each key has a client with that key's bearer token, so the masters check and audit every
- * request as its user. On a plaintext cluster, all requests share the gateway's client.
+ * The gateway's clients of the cluster. Its own identity only reads the access keys, and keeps the
+ * rules of buckets. On a secure cluster, each key has a client with that key's bearer token, so the
+ * masters check and audit every request as its user. On a plaintext cluster, all requests share the
+ * gateway's client.
  */
 final class ClusterClients implements Callers, AutoCloseable {
   private static final Duration KEYS_CACHED = Duration.ofSeconds(2);
@@ -88,6 +91,10 @@ final class ClusterClients implements Callers, AutoCloseable {
     return keys;
   }
 
+  BucketRules rules() {
+    return new BucketRules(own, certificates != null);
+  }
+
   @Override
   public boolean areAnonymous() throws OnceFsException {
     if (!keysRequired && keys.areRequired()) {
@@ -121,6 +128,43 @@ final class ClusterClients implements Callers, AutoCloseable {
       Lease lease = leases.computeIfAbsent(Objects.requireNonNull(key), this::connect);
       lease.requests++;
       return lease.caller;
+    }
+  }
+
+  /**
+   * Returns a caller for background work. It has the user's access key with the most of these
+   * groups and with no others, so the work outlasts the replacement of a key but gains no rights by
+   * it.
+   */
+  Caller acquire(String user, Set<String> groups) throws IOException {
+    if (certificates == null) {
+      return new Caller(own, user, false);
+    }
+    AccessKey best = null;
+    int most = -1;
+    for (AccessKey key : keys.list()) {
+      Optional<List<String>> has =
+          isUsable(key) && key.user().equals(user) ? groupsOf(key) : Optional.empty();
+      if (has.isPresent() && groups.containsAll(has.get()) && has.get().size() > most) {
+        best = key;
+        most = has.get().size();
+      }
+    }
+    if (best == null) {
+      throw new IOException(user + " has no access key that is limited to the groups " + groups);
+    }
+    return acquire(best);
+  }
+
+  /** Returns nothing if the key's token was revoked. */
+  private Optional<List<String>> groupsOf(AccessKey key) throws OnceFsException {
+    Caller caller = acquire(key);
+    try {
+      return Optional.of(caller.fs().whoami().groups());
+    } catch (PermissionDenied revoked) {
+      return Optional.empty();
+    } finally {
+      release(caller);
     }
   }
 

@@ -51,6 +51,7 @@ final class RunningGateway implements Gateway {
   private final boolean loopback;
   private final ClusterClients clients;
   private final Appends appends;
+  private final LifecycleScan lifecycle;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private volatile long answeredNanos = started - SILENCE_MAX.toNanos();
   private volatile String problem = "the masters do not answer";
@@ -69,6 +70,8 @@ final class RunningGateway implements Gateway {
             host.clock());
     opened.push(clients);
     this.appends = new Appends(host.entropy(), metrics.counter("gateway.duplicate-appends"));
+    this.lifecycle =
+        new LifecycleScan(clients, settings.root(), metrics.counter("gateway.expired-objects"));
   }
 
   private static Credentials credentials(GatewaySettings settings) {
@@ -93,7 +96,13 @@ final class RunningGateway implements Gateway {
     }
     S3Servlet servlet =
         new S3Servlet(
-            settings.root(), clients, appends, host.clock(), metrics, authenticator.audit());
+            settings.root(),
+            clients,
+            appends,
+            clients.rules(),
+            host.clock(),
+            metrics,
+            authenticator.audit());
     opened.push(
         S3Server.start(
             settings.bind(), settings.address().port(), authenticator.credentials(), servlet));
@@ -112,6 +121,7 @@ final class RunningGateway implements Gateway {
         "gateway-expiry",
         Collections.min(List.of(EXPIRY_INTERVAL_MAX, settings.uploadExpiry())),
         this::expireUploads);
+    repeat("gateway-lifecycle", EXPIRY_INTERVAL_MAX, this::applyLifecycleRules);
     LOG.info("serving the buckets in {} on {}", settings.root(), endpoint());
   }
 
@@ -151,6 +161,16 @@ final class RunningGateway implements Gateway {
       // Another gateway, or this one after a restart, will remove the uploads.
     } catch (OnceFsException | IllegalArgumentException failed) {
       LOG.warn("cannot remove expired uploads: {}", failed.getMessage());
+    }
+  }
+
+  private void applyLifecycleRules() {
+    try {
+      lifecycle.run(host.clock().wallMillis());
+    } catch (Interrupted | ClientClosed stopping) {
+      // Another gateway, or this one after a restart, will apply the rules.
+    } catch (OnceFsException | IllegalArgumentException failed) {
+      LOG.warn("cannot apply the lifecycle rules: {}", failed.getMessage());
     }
   }
 

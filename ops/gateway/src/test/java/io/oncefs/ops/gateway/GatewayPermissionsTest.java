@@ -1,5 +1,6 @@
 package io.oncefs.ops.gateway;
 
+import static io.oncefs.ops.gateway.SdkClients.errorOf;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,22 +10,14 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.common.Limits;
-import io.oncefs.common.config.TlsSettings;
-import io.oncefs.ops.cluster.DeploymentTls;
-import io.oncefs.ops.cluster.Ports;
-import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.ops.s3.Gateway;
-import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.ops.security.ClientDriver;
 import io.oncefs.ops.security.SecureCluster;
 import io.oncefs.permissions.Operation.Account;
 import io.oncefs.permissions.PermissionCheck;
-import io.oncefs.wire.security.PemFiles;
 import java.io.IOException;
-import java.net.URI;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,20 +28,18 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CORSRule;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -60,39 +51,17 @@ class GatewayPermissionsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    TlsSettings tls = TlsSettings.PLAINTEXT.withDirectory(DeploymentTls.directory(CLUSTER.home));
-    GatewaySettings settings =
-        GatewaySettings.onLoopback(CLUSTER.servers.masters(), tls, new Ports().freeRange(3));
-    Gateway gateway =
-        CLUSTER.keep(
-            new GatewayProvider().start(settings, "", new AdminGuard("", caller -> false)));
-    KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-    authorities.load(null, null);
-    authorities.setCertificateEntry(
-        "ca", PemFiles.certificates(CLUSTER.adminDirectory().resolve(PemFiles.AUTHORITIES))[0]);
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(authorities);
+    Gateway gateway = SdkClients.startGateway(CLUSTER);
     for (Account user : Account.USERS) {
       AccessKey key = new AccessKeys(CLUSTER.admin).create(user.name(), user.groups());
-      CLIENTS.put(
-          user,
-          CLUSTER.keep(
-              S3Client.builder()
-                  .endpointOverride(URI.create(gateway.endpoint()))
-                  .forcePathStyle(true)
-                  .region(Region.US_EAST_1)
-                  .credentialsProvider(() -> AwsBasicCredentials.create(key.id(), key.secret()))
-                  .httpClientBuilder(
-                      UrlConnectionHttpClient.builder()
-                          .tlsTrustManagersProvider(trust::getTrustManagers))
-                  .build()));
+      CLIENTS.put(user, SdkClients.secure(CLUSTER, gateway, key));
     }
   }
 
   @Test
   void randomOperationsAgreeWithTheManual() throws IOException {
-    PermissionCheck.run("model", new S3Driver(CLIENTS::get), new ClientDriver(CLUSTER));
+    ClientDriver client = new ClientDriver(CLUSTER);
+    PermissionCheck.run("model", new S3Driver(CLIENTS::get, client), client);
   }
 
   /** A small object is published by one request, and a large one from the staging directory. */
@@ -131,10 +100,6 @@ class GatewayPermissionsTest {
     assertTrue(
         CLUSTER.admin.list(AccessKeys.UPLOADS + "/" + user.name()).stream()
             .allMatch(FileInfo::directory));
-  }
-
-  private static String errorOf(Executable request) {
-    return assertThrows(S3Exception.class, request).awsErrorDetails().errorCode();
   }
 
   @Test
@@ -263,5 +228,65 @@ class GatewayPermissionsTest {
   /** Returns the bits that apply to a member of one group who is not the owner. */
   private static int rightsOf(String group, FilePermissions permissions) {
     return (permissions.mode() >> (group.equals(permissions.group()) ? 3 : 0)) & 7;
+  }
+
+  @Test
+  void theOwnerOfABucketChangesItsRulesAndWhoeverMayListItReadsThem() throws IOException {
+    Random random = new Random(1);
+    Set<List<Boolean>> outcomes = new HashSet<>();
+    CLUSTER.give("/ruled", "ann", SecureCluster.mode("700"));
+    CLUSTER.admin.chown("/ruled", "", "dev");
+    for (int step = 0; step < 20; step++) {
+      Account owner = Account.USERS.get(random.nextInt(3));
+      Account user = Account.USERS.get(random.nextInt(3));
+      String mode = List.of("700", "770", "755", "777").get(random.nextInt(4));
+      CLUSTER.give("/ruled", owner.name(), SecureCluster.mode(mode));
+      boolean owns = user.equals(owner);
+      boolean reads = owns || mode.charAt(user.groups().contains("dev") ? 1 : 2) != '0';
+      outcomes.add(List.of(owns, reads));
+      S3Client s3 = CLIENTS.get(user);
+      putCors(CLIENTS.get(owner));
+      putLifecycle(CLIENTS.get(owner));
+
+      assertPermitted(reads, () -> s3.getBucketCors(it -> it.bucket("ruled")));
+      assertPermitted(reads, () -> s3.getBucketLifecycleConfiguration(it -> it.bucket("ruled")));
+      assertPermitted(owns, () -> putCors(s3));
+      assertPermitted(owns, () -> putLifecycle(s3));
+      assertPermitted(owns, () -> s3.deleteBucketCors(it -> it.bucket("ruled")));
+      assertPermitted(owns, () -> s3.deleteBucketLifecycle(it -> it.bucket("ruled")));
+    }
+    assertEquals(3, outcomes.size());
+  }
+
+  private static void putCors(S3Client s3) {
+    s3.putBucketCors(
+        it ->
+            it.bucket("ruled")
+                .corsConfiguration(
+                    all ->
+                        all.corsRules(
+                            CORSRule.builder().allowedOrigins("*").allowedMethods("GET").build())));
+  }
+
+  private static void putLifecycle(S3Client s3) {
+    s3.putBucketLifecycleConfiguration(
+        it ->
+            it.bucket("ruled")
+                .lifecycleConfiguration(
+                    all ->
+                        all.rules(
+                            LifecycleRule.builder()
+                                .status("Enabled")
+                                .filter(any -> {})
+                                .expiration(after -> after.days(1))
+                                .build())));
+  }
+
+  private static void assertPermitted(boolean expected, Executable request) {
+    if (expected) {
+      assertDoesNotThrow(request);
+    } else {
+      assertEquals("AccessDenied", errorOf(request));
+    }
   }
 }

@@ -28,10 +28,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -49,12 +51,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CORSRule;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -87,11 +88,7 @@ class GatewayTest {
     gateway = Gateway.provider().orElseThrow().start(settings, "", GUARD);
     isOpenOnlyToThisMachineUntilThereIsAKey(settings);
     s3 =
-        S3Client.builder()
-            .endpointOverride(URI.create(gateway.endpoint()))
-            .forcePathStyle(true)
-            .region(Region.US_EAST_1)
-            .credentialsProvider(() -> AwsBasicCredentials.create(key.id(), key.secret()))
+        SdkClients.at(S3Client.builder(), gateway, key)
             .httpClient(UrlConnectionHttpClient.create())
             .build();
   }
@@ -282,6 +279,16 @@ class GatewayTest {
                     s3.getObjectAsBytes(it -> it.bucket(B).key("digits").range("bytes=" + range))
                         .asUtf8String()));
     assertEquals("416 InvalidRange", signed("GET", "/bucket/digits", "", "range", "bytes=10-"));
+    assertEquals("416 InvalidRange", signed("GET", "/bucket/digits", "", "range", "bytes=5-2"));
+    assertEquals("416 InvalidRange", signed("GET", "/bucket/digits", "", "range", "bytes=-0"));
+    assertEquals("400 InvalidArgument", signed("GET", "/bucket/digits", "", "range", "bytes=a-"));
+    assertEquals("200", signed("GET", "/bucket/digits", "", "range", "bytes=1-2,4-5"));
+    assertEquals(
+        "200", signed("GET", "/bucket/digits", "", "range", "bytes=1-2", "if-range", "\"old\""));
+    HeadObjectResponse head = s3.headObject(it -> it.bucket(B).key("digits").range("bytes=2-4"));
+    assertEquals("3 bytes 2-4/10", head.contentLength() + " " + head.contentRange());
+    assertEquals(
+        "206", signed("GET", "/bucket/digits", "", "range", "bytes=1-2", "if-range", head.eTag()));
     fs.trim("/bucket/digits", 5);
     assertEquals("206", signed("GET", "/bucket/digits", "", "range", "bytes=5-"));
     assertError("InvalidObjectState", () -> get("digits"));
@@ -422,16 +429,22 @@ class GatewayTest {
     String refused = "501 NotImplemented";
     for (String query :
         List.of(
-            "tagging=",
+            "retention=",
             "acl=",
             "renameObject=",
             "versionId=1",
             "partNumber=1",
-            "x-amz-tagging=a")) {
+            "x-amz-server-side-encryption=AES256")) {
       assertEquals(refused, signed("PUT", "/bucket/kept?" + query, ""), query);
       assertEquals(refused, signed("DELETE", "/bucket/kept?" + query, ""), query);
     }
     assertEquals(refused, signed("DELETE", "/bucket?intelligent-tiering=", ""));
+    assertEquals(refused, signed("PUT", "/bucket?encryption=", ""));
+    assertError(
+        "ServerSideEncryptionConfigurationNotFoundError",
+        () -> s3.getBucketEncryption(it -> it.bucket(B)));
+    String form = "Content-Type: multipart/form-data; boundary=x";
+    assertEquals(refused, send("POST /bucket HTTP/1.1\r\nHost: localhost\r\n" + form + "\r\n\r\n"));
     Map.of(
             "x-amz-acl",
             "public-read",
@@ -553,6 +566,14 @@ class GatewayTest {
         List.of(whole.response().eTag(), whole.response().contentType()));
     assertNotNull(whole.response().checksumCRC32());
     assertEquals(List.of(), staged());
+
+    // Neither an empty nor an aborted upload is taken for the one that has produced the object.
+    String other = s3.createMultipartUpload(it -> it.bucket(B).key("parts")).uploadId();
+    assertError(
+        "InvalidPart", () -> s3.completeMultipartUpload(complete.copy(it -> it.uploadId(other))));
+    s3.abortMultipartUpload(it -> it.bucket(B).key("parts").uploadId(other));
+    assertError(
+        "NoSuchUpload", () -> s3.completeMultipartUpload(complete.copy(it -> it.uploadId(other))));
   }
 
   @Test
@@ -609,6 +630,8 @@ class GatewayTest {
             "Content-Type: text/csv; charset=utf-8-sig",
             "Content-Type: text/plain; charset=UTF-8",
             "Content-Type: Application/JSON",
+            "Expires: 0",
+            "Expires: Fri, 01 Jan 2100 00:00:00 GMT",
             "Content-Disposition: attachment; filename=\"größe 日本.txt\"",
             "x-amz-meta-a: \"x  y\"")) {
       String[] both = header.split(": ", 2);
@@ -719,5 +742,233 @@ class GatewayTest {
                                 .multipartUpload(all -> all.parts(second, first)))),
         () -> s3.abortMultipartUpload(it -> it.bucket(B).key("whole/parts").uploadId(id)),
         () -> assertEquals("whole", get("whole/a")));
+  }
+
+  @Test
+  void everyResponseHasOneRequestId() throws Exception {
+    put("identified", "x");
+    for (String each :
+        List.of(
+            response("GET", "/bucket/identified", ""),
+            response("GET", "/bucket", ""),
+            response("GET", "/bucket/absent", ""),
+            response("GET", "/absent", ""),
+            exchange("GET /bucket HTTP/1.1\r\nHost: localhost\r\n\r\n"),
+            exchange("GET /bucket HTTP/1.1\r\nno header\r\n\r\n"))) {
+      List<String> ids =
+          Pattern.compile("x-amz-request-id: (\\w{16})\r\n")
+              .matcher(each)
+              .results()
+              .map(id -> id.group(1))
+              .toList();
+      assertEquals(1, ids.size(), each);
+      assertEquals(
+          !statusOf(each).equals("200"), each.contains("<RequestId>" + ids.get(0) + "<"), each);
+    }
+  }
+
+  @Test
+  void everyKindOfDocumentHasLimits() throws Exception {
+    put("documents", "x");
+    for (String document :
+        List.of(
+            "<a>".repeat(300_000) + "</a>".repeat(300_000),
+            "<a>" + "<b/>".repeat(100_000) + "</a>",
+            "<!DOCTYPE a [<!ENTITY b \"c\">]><a>&b;</a>",
+            "<Delete><Object>")) {
+      for (String request :
+          List.of(
+              "POST /bucket?delete=",
+              "POST /bucket/documents?uploadId=1",
+              "PUT /created",
+              "PUT /bucket?cors=",
+              "PUT /bucket?lifecycle=",
+              "PUT /bucket/documents?tagging=")) {
+        String[] words = request.split(" ", 2);
+        assertEquals("400 MalformedXML", signed(words[0], words[1], document), request);
+      }
+    }
+  }
+
+  @Test
+  void aLifecycleRuleThatIsNotFullyUnderstoodIsRefused() throws Exception {
+    String expire = "<Expiration><Days>1</Days></Expiration>";
+    String tag = "<Tag><Key>a</Key><Value>b</Value></Tag>";
+    String abort =
+        "<AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>";
+    Map<String, List<String>> rulesByError =
+        Map.of(
+            "400 MalformedXML",
+                List.of(
+                    expire,
+                    "<Filter>logs/</Filter>" + expire,
+                    "<Filter><Suffix>.tmp</Suffix></Filter>" + expire,
+                    "<Filter><And/></Filter>" + expire,
+                    "<Filter><Prefix><Value>a</Value></Prefix></Filter>" + expire,
+                    "<Filter><Prefix>a</Prefix>" + tag + "</Filter>" + expire,
+                    "<Filter/><Prefix>a</Prefix>" + expire,
+                    "<Filter/><Expiration/>"),
+            "400 InvalidArgument",
+                List.of(
+                    "<Filter/>" + expire.replace("1", "0"),
+                    "<Filter/>" + expire.replace("1", "-1"),
+                    "<Filter/>" + expire.replace("1", "9".repeat(18)),
+                    "<Filter/><Expiration><Date>2030-01-01T12:00:00Z</Date></Expiration>"),
+            "400 InvalidRequest", List.of("<Filter/>", "<Filter>" + tag + "</Filter>" + abort),
+            "400 MaxMessageLengthExceeded",
+                List.of("<Prefix>" + "a".repeat(60 << 10) + "</Prefix>" + expire),
+            "501 NotImplemented", List.of("<Filter/><Transition><Days>1</Days></Transition>"));
+    for (Map.Entry<String, List<String>> each : rulesByError.entrySet()) {
+      for (String rule : each.getValue()) {
+        String document =
+            "<LifecycleConfiguration><Rule><Status>Enabled</Status>"
+                + rule
+                + "</Rule></LifecycleConfiguration>";
+        assertEquals(each.getKey(), signed("PUT", "/bucket?lifecycle=", document), rule);
+      }
+    }
+    assertEquals("404 NoSuchLifecycleConfiguration", signed("GET", "/bucket?lifecycle=", ""));
+  }
+
+  @Test
+  void onlyTheChecksumThatAnSdkPresignsForAnEmptyBodyIsIgnored() throws Exception {
+    String empty = "/bucket/presigned?x-amz-checksum-crc32=AAAAAA%3D%3D";
+    String bySdk = "&x-amz-sdk-checksum-algorithm=CRC32";
+    assertEquals("400 BadDigest", signed("PUT", empty, "body"));
+    assertEquals("400 BadDigest", signed("PUT", empty.replace("AAAAAA", "NhCmhg") + bySdk, "body"));
+    assertEquals("200", signed("PUT", empty + bySdk, "body"));
+    assertEquals("body", get("presigned"));
+  }
+
+  @Test
+  void aUrlOfVersion2CannotBeTurnedIntoAnotherOperation() throws Exception {
+    put("version2", "x");
+    byte[] signature =
+        Hashing.hmacSha1(key.secret().getBytes(UTF_8))
+            .hashString("GET\n\n\n4102444800\n/bucket/version2", UTF_8)
+            .asBytes();
+    String url =
+        "/bucket/version2?AWSAccessKeyId="
+            + key.id()
+            + "&Expires=4102444800&Signature="
+            + URLEncoder.encode(Base64.getEncoder().encodeToString(signature), UTF_8);
+    String rest = " HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    assertEquals("200", send("GET " + url + rest));
+    assertEquals("403 AccessDenied", send("GET " + url + "&tagging" + rest));
+  }
+
+  private static String appendIfMatch(String name, int offset, String etag, String id)
+      throws Exception {
+    return signed(
+        "PUT",
+        "/bucket/" + name,
+        "+",
+        "x-amz-write-offset-bytes",
+        String.valueOf(offset),
+        "if-match",
+        etag,
+        "aws-sdk-invocation-id",
+        id);
+  }
+
+  @Test
+  void anAppendCanDependOnTheEtagAndItsRetryStillSucceeds() throws Exception {
+    String failed = "412 PreconditionFailed";
+    String replaced = put("matched", "old");
+    String first = put("matched", "new");
+    assertEquals(failed, appendIfMatch("matched", 3, replaced, "1"));
+    assertEquals("400 InvalidWriteOffset", appendIfMatch("matched", 2, first, "2"));
+    assertEquals("200", appendIfMatch("matched", 3, first, "3"));
+    assertEquals("200", appendIfMatch("matched", 3, first, "3"));
+    assertEquals(failed, appendIfMatch("matched", 3, first, "4"));
+    assertEquals(failed, appendIfMatch("matched", 4, first, "5"));
+    String second =
+        s3.putObject(
+                it -> it.bucket(B).key("matched").writeOffsetBytes(4L), RequestBody.fromString("-"))
+            .eTag();
+    assertEquals("200", appendIfMatch("matched", 5, second, "6"));
+    assertEquals("new+-+", get("matched"));
+    assertEquals("404 NoSuchKey", appendIfMatch("unmatched", 0, first, "7"));
+    assertFalse(fs.exists("/bucket/unmatched"));
+  }
+
+  private static String preflight(String bucket, String origin, String method, String headers)
+      throws IOException {
+    return exchange(
+        "OPTIONS /%s/key HTTP/1.1\r\nHost: localhost\r\nOrigin: %s\r\nAccess-Control-Request-Method: %s\r\nAccess-Control-Request-Headers: %s\r\n\r\n"
+            .formatted(bucket, origin, method, headers));
+  }
+
+  @Test
+  void corsRulesAnswerPreflightsAndMarkResponsesButGrantNoAccess() throws Exception {
+    String app = "https://app.site.example";
+    String forbidden = "403 AccessForbidden";
+    s3.createBucket(it -> it.bucket("pages"));
+    assertEquals(forbidden, statusOf(preflight("pages", app, "PUT", "")));
+    List<CORSRule> rules =
+        List.of(
+            CORSRule.builder()
+                .allowedOrigins("https://*.site.example")
+                .allowedMethods("PUT")
+                .allowedHeaders("Content-Type", "x-amz-*")
+                .exposeHeaders("ETag")
+                .maxAgeSeconds(60)
+                .build(),
+            CORSRule.builder()
+                .id("<all> & sundry")
+                .allowedOrigins("*")
+                .allowedMethods("GET")
+                .build());
+    s3.putBucketCors(it -> it.bucket("pages").corsConfiguration(all -> all.corsRules(rules)));
+    assertEquals(rules, s3.getBucketCors(it -> it.bucket("pages")).corsRules());
+
+    String allowed = preflight("pages", app, "PUT", "content-type, X-Amz-Date");
+    for (String line :
+        List.of(
+            "200 OK",
+            "Allow-Origin: " + app,
+            "Allow-Methods: PUT",
+            "Allow-Headers: content-type, x-amz-date",
+            "Max-Age: 60")) {
+      assertTrue(allowed.contains(line + "\r\n"), allowed);
+    }
+    assertEquals(forbidden, statusOf(preflight("pages", app, "DELETE", "")));
+    assertEquals(forbidden, statusOf(preflight("pages", app, "PUT", "authorization")));
+    assertEquals(forbidden, statusOf(preflight("pages", app + ".other.example", "PUT", "")));
+    assertEquals(forbidden, statusOf(preflight(B, app, "GET", "")));
+    assertEquals(forbidden, statusOf(preflight("", app, "GET", "")));
+
+    assertTrue(
+        response("PUT", "/pages/key", "x", "origin", app).contains("Expose-Headers: ETag\r\n"));
+    assertFalse(
+        response("PUT", "/pages/key", "x", "origin", "https://other.example")
+            .contains("Allow-Origin"));
+    String unsigned =
+        exchange("GET /pages/key HTTP/1.1\r\nHost: localhost\r\nOrigin: " + app + "\r\n\r\n");
+    assertEquals("403 AccessDenied", statusOf(unsigned));
+    assertTrue(unsigned.contains("Allow-Origin: *\r\n"), unsigned);
+
+    for (List<CORSRule> invalid :
+        List.of(
+            Collections.nCopies(101, rules.get(1)),
+            List.of(rules.get(1).copy(it -> it.allowedMethods("PATCH"))),
+            List.of(rules.get(1).copy(it -> it.allowedOrigins("*.*"))),
+            List.of(rules.get(1).copy(it -> it.exposeHeaders("a\nb"))))) {
+      assertEquals(
+          400,
+          assertThrows(
+                  S3Exception.class,
+                  () ->
+                      s3.putBucketCors(
+                          it ->
+                              it.bucket("pages").corsConfiguration(all -> all.corsRules(invalid))))
+              .statusCode());
+    }
+
+    // The rules end with their bucket.
+    fs.delete("/pages", true);
+    s3.createBucket(it -> it.bucket("pages"));
+    assertError("NoSuchCORSConfiguration", () -> s3.getBucketCors(it -> it.bucket("pages")));
+    assertEquals(forbidden, statusOf(preflight("pages", app, "GET", "")));
   }
 }

@@ -6,13 +6,15 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.S3Error.Code;
+import io.oncefs.ops.gateway.store.Xml;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.EOFException;
 import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.http.HttpException;
-import org.eclipse.jetty.util.StringUtil;
 import org.gaul.s3proxy.blobstore.S3Exceptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,10 +50,17 @@ record ErrorResponse(int status, String code, String message) {
     return new ErrorResponse(code.status(), code.name(), message);
   }
 
-  /** Sends this error, or closes the connection if the response has already begun. */
-  void send(HttpServletRequest http, HttpServletResponse response) throws IOException {
+  /**
+   * Sends this error, or closes the connection if the response has already begun.
+   *
+   * @param headers those that even an error has
+   */
+  void send(HttpServletRequest http, HttpServletResponse response, Map<String, String> headers)
+      throws IOException {
+    String id =
+        Objects.requireNonNullElseGet(response.getHeader(RequestIds.HEADER), RequestIds::next);
     if (status >= 500 && status != HttpServletResponse.SC_NOT_IMPLEMENTED) {
-      LOG.warn("{} {}: {}", http.getMethod(), http.getRequestURI(), message);
+      LOG.warn("request {}, {} {}: {}", id, http.getMethod(), http.getRequestURI(), message);
     }
     if (response.isCommitted()) {
       // Closing the connection tells the client that the body is incomplete.
@@ -60,19 +69,20 @@ record ErrorResponse(int status, String code, String message) {
       response.setStatus(status);
     } else {
       response.reset();
+      headers.forEach(response::setHeader);
+      response.setHeader(RequestIds.HEADER, id);
       response.setStatus(status);
       response.setContentType("application/xml");
-      response.getOutputStream().write(document());
+      response.getOutputStream().write(document(id));
     }
   }
 
-  byte[] document() {
-    String text = StringUtil.sanitizeXmlString(Printable.of(message));
-    return ("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<Error><Code>"
-            + code
-            + "</Code><Message>"
-            + text
-            + "</Message></Error>")
+  byte[] document(String requestId) {
+    return new Xml("Error")
+        .add("Code", code)
+        .add("Message", Printable.of(message))
+        .add("RequestId", requestId)
+        .document()
         .getBytes(UTF_8);
   }
 }

@@ -1,9 +1,13 @@
 package io.oncefs.ops.gateway.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.store.ObjectPath;
 import io.oncefs.ops.gateway.store.S3Error;
+import io.oncefs.ops.gateway.store.Xml;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -19,17 +23,19 @@ final class Exchange implements AutoCloseable {
   final Caller caller;
   final Payload payload;
 
-  /** The object that an UploadPartCopy has opened. */
-  @Nullable ObjectPath partSource;
+  /** The directory of the buckets. */
+  final String root;
 
   private @Nullable Runnable release;
 
   Exchange(
+      String root,
       S3Request request,
       Operation operation,
       HttpServletResponse response,
       Caller caller,
       Payload payload) {
+    this.root = root;
     this.request = request;
     this.operation = operation;
     this.proxied = new ProxyRequest(request, operation);
@@ -48,6 +54,20 @@ final class Exchange implements AutoCloseable {
           operation.uploads() || operation.hasDocument() || operation == Operation.UploadPartCopy;
       release = BUFFERS.reserve(bytes, upload);
     }
+  }
+
+  ObjectPath bucket() throws S3Error {
+    return request.bucket(root);
+  }
+
+  ObjectPath object() throws S3Error {
+    return request.object(root);
+  }
+
+  /** Sends a document as the response. */
+  void send(Xml document) throws IOException {
+    response.setContentType("application/xml");
+    response.getOutputStream().write(document.document().getBytes(UTF_8));
   }
 
   @Override

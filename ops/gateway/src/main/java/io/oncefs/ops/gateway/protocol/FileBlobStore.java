@@ -53,7 +53,6 @@ import software.amazon.awssdk.services.s3.model.ListObjectsRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
-import software.amazon.awssdk.services.s3.model.MetadataDirective;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectCannedACL;
@@ -191,7 +190,7 @@ final class FileBlobStore implements BlobStore {
       int max) {
     return call(
         () -> {
-          exchange.reserve(2_000L * max);
+          exchange.reserve(Listings.ENTRY_BYTES * max);
           return Listing.of(
               exchange.caller,
               bucket(bucket),
@@ -257,17 +256,21 @@ final class FileBlobStore implements BlobStore {
     return exchange.operation == Operation.CompleteMultipartUpload;
   }
 
+  /** S3Proxy asks for this to answer the repeated completion of an upload. */
   @Override
   public HeadObjectResponse blobMetadata(HeadObjectRequest request) {
-    return call(() -> new ObjectReads(exchange).head(object(request.bucket(), request.key())));
+    Digests digests = call(() -> objects().head(object(request.bucket(), request.key()))).digests();
+    FlexChecksum algorithm = FlexChecksum.fromAlgorithmName(digests.algorithm());
+    return HeadObjectResponse.builder()
+        .eTag(digests.etag())
+        .metadata(
+            algorithm == null ? Map.of() : Map.of(algorithm.metadataKey(), digests.checksum()))
+        .build();
   }
 
   @Override
   public ResponseInputStream<GetObjectResponse> getBlob(GetObjectRequest request) {
-    return call(
-        () ->
-            new ObjectReads(exchange)
-                .get(object(request.bucket(), request.key()), request.range()));
+    throw new IllegalStateException("ObjectReads answers this");
   }
 
   /** Returns the memory that streaming so many bytes into a file takes. */
@@ -308,8 +311,9 @@ final class FileBlobStore implements BlobStore {
             object,
             offset,
             exchange.payload.readWhole(),
-            exchange.request.header("amz-sdk-invocation-id"),
-            headers);
+            exchange.request.invocationId(),
+            headers,
+            exchange.request.preconditions(""));
     exchange.response.setHeader("x-amz-object-size", String.valueOf(offset + length));
     return digests;
   }
@@ -324,7 +328,7 @@ final class FileBlobStore implements BlobStore {
   @Override
   public CopyObjectResponse copyBlob(CopyObjectRequest copy) {
     S3Request request = exchange.request;
-    boolean replaces = copy.metadataDirective() == MetadataDirective.REPLACE;
+
     ObjectInfo info =
         call(
             () ->
@@ -333,7 +337,7 @@ final class FileBlobStore implements BlobStore {
                         requireSameChecksum(object(copy.sourceBucket(), copy.sourceKey())),
                         request.preconditions("x-amz-copy-source-"),
                         object(copy.destinationBucket(), copy.destinationKey()),
-                        replaces ? request.storedHeaders() : null,
+                        request.copiedHeaders(),
                         request.preconditions("")));
     return SdkResponses.copyResponse(info.digests().etag(), info.modified());
   }
@@ -383,28 +387,16 @@ final class FileBlobStore implements BlobStore {
 
   @Override
   public UploadPartResponse uploadMultipartPart(
-      MultipartUpload named, UploadPartRequest request, InputStream copied) {
-    Payload payload =
-        exchange.operation == Operation.UploadPartCopy
-            ? new Payload(copied, request.contentLength())
-            : exchange.payload;
-    return call(
-        () -> {
-          MultipartUploads.Upload upload = upload(named);
-          FlexChecksum algorithm = FlexChecksum.fromAlgorithmName(upload.algorithm());
-          if (algorithm != null) {
-            payload.compute(algorithm);
-          }
-          exchange.reserve(uploadBuffers(payload.length()));
-          if (exchange.partSource != null) {
-            uploads().addSource(upload, exchange.partSource);
-          }
-          Digests digests = uploads().putPart(upload, request.partNumber(), payload);
-          confirmChecksum(payload);
-          return SdkResponses.uploadedPart(digests.etag());
-        });
+      MultipartUpload named, UploadPartRequest request, InputStream unused) {
+    Digests digests = call(() -> new PartWrites(exchange).put(exchange.payload));
+    confirmChecksum(exchange.payload);
+    return SdkResponses.uploadedPart(digests.etag());
   }
 
+  /**
+   * Returns the parts of an upload that is being completed. S3Proxy takes an empty list to mean
+   * that an earlier attempt has completed it, if the object has the expected ETag.
+   */
   @Override
   public List<Part> listMultipartUpload(MultipartUpload named) {
     return call(
@@ -413,8 +405,8 @@ final class FileBlobStore implements BlobStore {
             completion = new UploadCompletion(exchange, upload(named));
             return completion.parts();
           } catch (S3Error ended) {
-            if (ended.code() == Code.NoSuchUpload && exchange.operation != Operation.ListParts) {
-              // S3Proxy then looks whether an earlier attempt has completed the upload.
+            if (ended.code() == Code.NoSuchUpload
+                && uploads().hasProduced(exchange.object(), named.id())) {
               return List.of();
             }
             throw ended;
@@ -441,9 +433,7 @@ final class FileBlobStore implements BlobStore {
   @Override
   public List<software.amazon.awssdk.services.s3.model.MultipartUpload> listMultipartUploads(
       String name) {
-    return call(() -> uploads().list(bucket(name))).stream()
-        .map(each -> SdkResponses.upload(each.key(), each.id(), each.initiated()))
-        .toList();
+    throw new IllegalStateException("Listings answers this");
   }
 
   @Override

@@ -1,131 +1,164 @@
 package io.oncefs.ops.gateway.protocol;
 
-import io.oncefs.client.ReadChannel;
 import io.oncefs.ops.gateway.store.ObjectInfo;
-import io.oncefs.ops.gateway.store.ObjectPath;
 import io.oncefs.ops.gateway.store.ObjectStore;
+import io.oncefs.ops.gateway.store.PartLayout;
 import io.oncefs.ops.gateway.store.Preconditions;
-import io.oncefs.ops.gateway.store.RangeStream;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.S3Error.Code;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.gaul.s3proxy.blobstore.SdkResponses;
+import org.gaul.s3proxy.blobstore.ContentMetadata;
 import org.gaul.s3proxy.checksum.FlexChecksum;
+import org.gaul.s3proxy.checksum.MpuChecksums;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.ResponseInputStream;
-import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
-/** Answers HEAD and GET of an object, and reads the source of a part copy. */
+/**
+ * Answers HEAD and GET of an object, a range or a part.
+ *
+ * <p>Clients download a large object in pieces, each with the ETag that they saw first. If the file
+ * has only grown since, such a piece is read from the version with that ETag.
+ */
 final class ObjectReads {
+  private static final List<String> CONTENT_HEADERS =
+      List.of(
+          "Cache-Control",
+          "Content-Disposition",
+          "Content-Encoding",
+          "Content-Language",
+          "Expires");
+
   private final Exchange exchange;
-  private final ObjectStore objects;
+  private final S3Request request;
+  private final HttpServletResponse response;
 
   ObjectReads(Exchange exchange) {
     this.exchange = exchange;
-    this.objects = new ObjectStore(exchange.caller);
+    this.request = exchange.request;
+    this.response = new ObjectResponse(exchange.response);
   }
 
-  HeadObjectResponse head(ObjectPath object) throws IOException {
-    ObjectInfo info = objects.head(object);
-    if (exchange.operation == Operation.HeadObject) {
-      prepareResponse(info);
+  void send() throws IOException {
+    String range = request.headers().getOrDefault("range", "");
+    boolean byRange = ByteRange.isSingle(range);
+    boolean byPart = request.parameters().containsKey("partNumber");
+    if (byRange && byPart) {
+      throw new S3Error(Code.InvalidRequest, "A request cannot have both Range and partNumber.");
     }
-    return SdkResponses.toHead(describe(info).build());
-  }
-
-  /**
-   * Opens an object.
-   *
-   * @param range one range that S3Proxy has checked for its syntax; null for everything
-   */
-  ResponseInputStream<GetObjectResponse> get(ObjectPath object, @Nullable String range)
-      throws IOException {
-    ObjectStore.Opened opened = objects.open(object);
-    ObjectInfo info = opened.info();
-    boolean copying = exchange.operation == Operation.UploadPartCopy;
-    if (copying) {
-      exchange.request.preconditions("x-amz-copy-source-").require(info);
-      exchange.partSource = object;
-    } else {
-      prepareResponse(info);
-    }
-    long size = info.file().length();
-    long start = 0;
-    long end = size;
-    GetObjectResponse.Builder response = describe(info);
-    if (range != null) {
-      String[] ends = range.substring("bytes=".length()).split("-", 2);
-      if (ends[0].isEmpty()) {
-        start = Math.max(0, size - Long.parseLong(ends[1]));
-      } else {
-        start = Long.parseLong(ends[0]);
-        end = ends[1].isEmpty() ? size : Math.min(size - 1, Long.parseLong(ends[1])) + 1;
-      }
-      if (start >= end) {
-        throw new S3Error(Code.InvalidRange, "The object has " + size + " bytes.");
-      }
-      response.contentRange("bytes " + start + "-" + (end - 1) + "/" + size);
-      // S3Proxy adds it together with the range.
-      exchange.response.setHeader("Accept-Ranges", null);
-    }
-    exchange.reserve(
-        (copying ? FileBlobStore.uploadBuffers(end - start) : 0)
-            + 2 * Math.min(end - start, RangeStream.BUFFER_BYTES));
-    ReadChannel channel = opened.channel();
-    return SdkResponses.getResponse(
-        response.contentLength(end - start).build(),
-        channel == null ? InputStream.nullInputStream() : new RangeStream(channel, start, end));
-  }
-
-  private void prepareResponse(ObjectInfo info) throws S3Error {
-    Preconditions conditions = exchange.request.preconditions("");
+    ObjectStore objects = new ObjectStore(exchange.caller);
+    // Without a channel, the body is empty.
+    ObjectStore.Opened opened =
+        exchange.operation == Operation.HeadObject
+            ? new ObjectStore.Opened(objects.head(exchange.object()), null)
+            : objects.open(exchange.object());
+    Preconditions conditions = request.preconditions("");
+    ObjectInfo info = byRange || byPart ? opened.versionMatching(conditions) : opened.info();
     conditions.requireMatch(info);
+    response.setHeader("ETag", info.digests().quotedEtag());
+    response.setDateHeader("Last-Modified", info.modified().toEpochMilli());
     if (conditions.isNotModified(info)) {
-      exchange.response.setHeader("ETag", '"' + info.digests().etag() + '"');
-      exchange.response.setDateHeader("Last-Modified", info.modified().toEpochMilli());
       throw new S3Error(Code.NotModified, "The object has not changed.");
     }
-    String ifRange = exchange.request.header("if-range");
-    if (ifRange != null
-        && exchange.request.header("range") != null
-        && !ifRange.equals('"' + info.digests().etag() + '"')
-        && !info.modified().equals(S3Request.date(ifRange))) {
-      // HTTP would send the whole object, but S3Proxy has chosen the status already.
-      throw new S3Error(Code.PreconditionFailed, "The object does not match If-Range.");
+    ByteRange bytes;
+    if (byPart) {
+      bytes = selectPart(info, request.partNumber());
+    } else if (byRange && meetsIfRange(info)) {
+      bytes = selectRange(info, opened.info(), range);
+    } else {
+      bytes = new ByteRange(0, info.size());
+      addChecksum(info, info.digests().checksum());
     }
-    exchange.response.setHeader("Accept-Ranges", "bytes");
+    exchange.reserve(opened.channel() == null ? 0 : bytes.buffers());
+    try (InputStream content = bytes.open(opened)) {
+      addStoredHeaders(info);
+      response.setContentLengthLong(bytes.length());
+      content.transferTo(response.getOutputStream());
+    }
   }
 
-  private static GetObjectResponse.Builder describe(ObjectInfo info) {
-    Map<String, String> headers = info.headers();
-    Map<String, String> metadata = new TreeMap<>();
-    headers.forEach(
-        (name, value) -> {
-          String own = name.replaceFirst("^x-amz-meta-", "");
-          if (!own.equals(name) && !own.startsWith(FlexChecksum.METADATA_PREFIX)) {
-            metadata.put(own, value);
-          }
-        });
-    FlexChecksum algorithm = FlexChecksum.fromAlgorithmName(info.digests().algorithm());
-    if (algorithm != null) {
-      metadata.put(algorithm.metadataKey(), info.digests().checksum());
+  private boolean meetsIfRange(ObjectInfo info) {
+    String validator = request.header("if-range");
+    return validator == null
+        || validator.equals(info.digests().quotedEtag())
+        || info.modified().equals(S3Request.date(validator));
+  }
+
+  private ByteRange selectRange(ObjectInfo version, ObjectInfo current, String header)
+      throws S3Error {
+    ByteRange wanted = ByteRange.parse(header, version.size());
+    if (version.size() < current.size() && wanted.start() >= version.size()) {
+      // The client must learn that there is more to read under another ETag.
+      throw Preconditions.failed();
     }
-    @SuppressWarnings("deprecation") // S3Proxy reads only this form of the header.
-    GetObjectResponse.Builder response =
-        GetObjectResponse.builder().expires(S3Request.date(headers.get("expires")));
-    return response
-        .eTag(info.digests().etag())
-        .lastModified(info.modified())
-        .contentLength(info.file().length())
-        .cacheControl(headers.get("cache-control"))
-        .contentDisposition(headers.get("content-disposition"))
-        .contentEncoding(headers.get("content-encoding"))
-        .contentLanguage(headers.get("content-language"))
-        .contentType(headers.get("content-type"))
-        .metadata(metadata);
+    return partial(wanted.within(version.size()), version);
+  }
+
+  /** An object whose parts are not known is one part. */
+  private ByteRange selectPart(ObjectInfo info, int number) throws S3Error {
+    PartLayout parts = info.parts();
+    int count = Math.max(1, parts.sizes().size());
+    if (number > count) {
+      throw new S3Error(
+          Code.InvalidPartNumber, "The object's last part has the number " + count + ".");
+    } else if (parts.sizes().isEmpty()) {
+      addChecksum(info, info.digests().checksum());
+      return partial(new ByteRange(0, info.size()), info);
+    }
+    response.setIntHeader("x-amz-mp-parts-count", count);
+    addChecksum(info, parts.checksumOf(number));
+    return partial(new ByteRange(parts.offsetOf(number), parts.offsetOf(number + 1)), info);
+  }
+
+  /** Announces a range, unless it is empty, which HTTP cannot express. */
+  private ByteRange partial(ByteRange bytes, ObjectInfo info) {
+    if (bytes.length() > 0) {
+      response.setStatus(HttpServletResponse.SC_PARTIAL_CONTENT);
+      response.setHeader(
+          "Content-Range", "bytes " + bytes.start() + "-" + (bytes.end() - 1) + "/" + info.size());
+    }
+    return bytes;
+  }
+
+  private void addChecksum(ObjectInfo info, @Nullable String checksum) {
+    FlexChecksum algorithm = FlexChecksum.fromAlgorithmName(info.digests().algorithm());
+    if (algorithm != null
+        && checksum != null
+        && "ENABLED".equalsIgnoreCase(request.header("x-amz-checksum-mode"))) {
+      response.setHeader(algorithm.header(), checksum);
+      response.setHeader(
+          "x-amz-checksum-type", MpuChecksums.checksumType(info.digests().checksum()));
+    }
+  }
+
+  private void addStoredHeaders(ObjectInfo info) {
+    Map<String, String> headers = new TreeMap<>(info.headers());
+    request
+        .parameters()
+        .forEach(
+            (name, value) -> {
+              if (name.startsWith("response-")) {
+                headers.put(name.substring("response-".length()), value);
+              }
+            });
+    response.setHeader("Accept-Ranges", "bytes");
+    response.setContentType(
+        headers.getOrDefault("content-type", ContentMetadata.DEFAULT_CONTENT_TYPE));
+    for (String name : CONTENT_HEADERS) {
+      String value = headers.get(name.toLowerCase(Locale.ROOT));
+      if (value != null) {
+        response.addHeader(name, value);
+      }
+    }
+    headers.keySet().removeIf(name -> !name.startsWith("x-amz-meta-"));
+    headers.forEach(response::addHeader);
+    int tags = info.tags().byKey().size();
+    if (tags > 0) {
+      response.setIntHeader("x-amz-tagging-count", tags);
+    }
   }
 }

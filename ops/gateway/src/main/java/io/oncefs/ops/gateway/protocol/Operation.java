@@ -16,11 +16,24 @@ enum Operation {
   ListBuckets("GET", Target.SERVICE, "", "prefix max-buckets continuation-token", ""),
   GetBucketLocation("GET", Target.BUCKET, "location", "", ""),
   GetBucketVersioning("GET", Target.BUCKET, "versioning", "", ""),
+  GetBucketEncryption("GET", Target.BUCKET, "encryption", "", ""),
+  GetBucketCors("GET", Target.BUCKET, "cors", "", ""),
+  PutBucketCors("PUT", Target.BUCKET, "cors", "", ""),
+  DeleteBucketCors("DELETE", Target.BUCKET, "cors", "", ""),
+  GetBucketLifecycleConfiguration("GET", Target.BUCKET, "lifecycle", "", ""),
+  PutBucketLifecycleConfiguration("PUT", Target.BUCKET, "lifecycle", "", ""),
+  DeleteBucketLifecycle("DELETE", Target.BUCKET, "lifecycle", "", ""),
+  ListObjectVersions(
+      "GET",
+      Target.BUCKET,
+      "versions",
+      "prefix delimiter key-marker version-id-marker max-keys encoding-type",
+      "x-amz-optional-object-attributes"),
   ListMultipartUploads(
       "GET",
       Target.BUCKET,
       "uploads",
-      "prefix key-marker upload-id-marker max-uploads encoding-type",
+      "prefix delimiter key-marker upload-id-marker max-uploads encoding-type",
       ""),
   ListObjects(
       "GET",
@@ -36,6 +49,14 @@ enum Operation {
   DeleteObjects("POST", Target.BUCKET, "delete", "", ""),
   ListParts("GET", Target.OBJECT, "uploadId", "max-parts part-number-marker encoding-type", ""),
   GetObjectTagging("GET", Target.OBJECT, "tagging", "versionId", ""),
+  PutObjectTagging("PUT", Target.OBJECT, "tagging", "versionId", ""),
+  DeleteObjectTagging("DELETE", Target.OBJECT, "tagging", "versionId", ""),
+  GetObjectAttributes(
+      "GET",
+      Target.OBJECT,
+      "attributes",
+      "versionId",
+      "x-amz-(object-attributes|max-parts|part-number-marker) if-match if-unmodified-since"),
   GetObject("GET", Target.OBJECT, "", Names.READ_PARAMETERS, Names.READ_HEADERS),
   HeadObject("HEAD", Target.OBJECT, "", Names.READ_PARAMETERS, Names.READ_HEADERS),
   UploadPartCopy(
@@ -52,7 +73,8 @@ enum Operation {
       "",
       Names.NEW_OBJECT
           + " if-(none-)?match x-amz-copy-source-if-.* x-amz-(metadata|tagging)-directive"),
-  AppendObject("PUT", Target.OBJECT, "x-amz-write-offset-bytes", "", Names.NEW_OBJECT),
+  AppendObject(
+      "PUT", Target.OBJECT, "x-amz-write-offset-bytes", "", Names.NEW_OBJECT + " if-match"),
   PutObject("PUT", Target.OBJECT, "", "", Names.NEW_OBJECT + " if-(none-)?match"),
   CreateMultipartUpload("POST", Target.OBJECT, "uploads", "", Names.NEW_OBJECT),
   CompleteMultipartUpload(
@@ -73,7 +95,7 @@ enum Operation {
         "versionId partNumber"
             + " response-(cache-control|content-(disposition|encoding|language|type)|expires)";
     static final String READ_HEADERS = "if-(none-)?match if-(un)?modified-since if-range";
-    static final String NEW_OBJECT = "x-amz-meta-.+ x-amz-acl x-amz-storage-class";
+    static final String NEW_OBJECT = "x-amz-meta-.+ x-amz-acl x-amz-storage-class x-amz-tagging";
     static final String ANY_PARAMETERS = "x-id AWSAccessKeyId Signature Expires (?i:x-amz-.*)";
     static final String ANY_HEADERS =
         "x-amz-(date|content-sha256|decoded-content-length|trailer|te|user-agent|api-version|security-token)"
@@ -171,6 +193,11 @@ enum Operation {
 
   /** Whether the body is an XML document. */
   boolean hasDocument() {
-    return this == CreateBucket || this == DeleteObjects || this == CompleteMultipartUpload;
+    return this == CreateBucket
+        || this == PutBucketCors
+        || this == PutBucketLifecycleConfiguration
+        || this == PutObjectTagging
+        || this == DeleteObjects
+        || this == CompleteMultipartUpload;
   }
 }

@@ -1,12 +1,8 @@
 package io.oncefs.ops.gateway.protocol;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.oncefs.ops.gateway.store.Appends;
 import io.oncefs.ops.gateway.store.Buckets;
-import io.oncefs.ops.gateway.store.ObjectPath;
-import io.oncefs.ops.gateway.store.S3Error;
-import io.oncefs.ops.gateway.store.S3Error.Code;
+import io.oncefs.ops.gateway.store.Xml;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.io.ByteArrayInputStream;
@@ -14,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URLDecoder;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import org.eclipse.jetty.util.StringUtil;
@@ -24,14 +19,13 @@ import org.gaul.s3proxy.auth.AuthenticationType;
 import org.gaul.s3proxy.blobstore.BlobStore;
 import org.gaul.s3proxy.blobstore.MD5;
 import org.gaul.s3proxy.checksum.MpuChecksums;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
  * Hands an authenticated request to S3Proxy, and corrects the responses in which it differs from
  * S3.
  */
 final class ProxyDispatcher {
-  private static final int DOCUMENT_BYTES_MAX = 4 << 20;
+
   private static final long PUT_BYTES_MAX = 5L << 40;
 
   /** S3Proxy asks for its store without saying for which request. */
@@ -54,7 +48,7 @@ final class ProxyDispatcher {
             null,
             null,
             PUT_BYTES_MAX,
-            DOCUMENT_BYTES_MAX,
+            Dispatcher.DOCUMENT_BYTES_MAX,
             0,
             false,
             null,
@@ -63,19 +57,19 @@ final class ProxyDispatcher {
     proxy.setBlobStoreLocator((identity, bucket, key) -> AccessGrant.anonymous(STORE.get()));
   }
 
-  void dispatch(Exchange exchange) throws IOException {
-    InputStream body = InputStream.nullInputStream();
-    long length = exchange.payload.length();
+  /**
+   * Answers a request.
+   *
+   * @param document the body of an operation that has a document; otherwise empty
+   */
+  void dispatch(Exchange exchange, byte[] document) throws IOException {
+    InputStream body = new ByteArrayInputStream(document);
     if (exchange.operation.uploads()) {
-      exchange.proxied.set("content-length", String.valueOf(length));
+      exchange.proxied.set("content-length", String.valueOf(exchange.payload.length()));
     } else if (exchange.operation.hasDocument()) {
-      if (length > DOCUMENT_BYTES_MAX) {
-        throw new S3Error(Code.MaxMessageLengthExceeded, "The XML document exceeds 4 MiB.");
+      if (document.length > 0) {
+        Documents.check(exchange.operation, Xml.parse(document));
       }
-      exchange.reserve(8 * length);
-      byte[] document = exchange.payload.readWhole();
-      Documents.check(exchange.operation, document);
-      body = new ByteArrayInputStream(document);
       // S3Proxy insists on a digest in a header, but it has been verified, or was signed.
       exchange.proxied.set("content-md5", Base64.getEncoder().encodeToString(MD5.hash(document)));
     }
@@ -83,35 +77,22 @@ final class ProxyDispatcher {
       // S3 has no other type for it, so clients need not name it.
       exchange.proxied.set("x-amz-checksum-type", MpuChecksums.FULL_OBJECT);
     }
+    // S3Proxy adds its own.
+    exchange.response.setHeader(RequestIds.HEADER, null);
     STORE.set(new FileBlobStore(exchange, root, appends));
     try {
       if (exchange.operation == Operation.CompleteMultipartUpload) {
         complete(exchange, body);
-      } else if (exchange.operation == Operation.GetObjectTagging) {
-        listNoTags(exchange);
-      } else if (exchange.operation == Operation.GetObject
-          || exchange.operation == Operation.HeadObject) {
-        proxy.doHandle(
-            exchange.proxied, exchange.proxied, new ObjectResponse(exchange.response), body, null);
       } else {
         if (exchange.operation == Operation.GetBucketLocation) {
           // S3Proxy answers without asking the store.
-          String name = URLDecoder.decode(exchange.proxied.getRequestURI(), UTF_8).split("/", 3)[1];
-          new Buckets(exchange.caller).require(ObjectPath.ofBucket(root, name));
+          new Buckets(exchange.caller).require(exchange.bucket());
         }
         proxy.doHandle(exchange.proxied, exchange.proxied, exchange.response, body, null);
       }
     } finally {
       STORE.remove();
     }
-  }
-
-  /** No object has tags, but the AWS command line asks for them before it copies a large one. */
-  private static void listNoTags(Exchange exchange) throws IOException {
-    String[] path = URLDecoder.decode(exchange.proxied.getRequestURI(), UTF_8).split("/", 3);
-    HeadObjectResponse unused = STORE.get().blobMetadata(path[1], path[2]);
-    exchange.response.setContentType("application/xml");
-    exchange.response.getWriter().write("<Tagging><TagSet/></Tagging>");
   }
 
   /** Replaces the made-up location that S3Proxy gives a completed upload. */

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProxyRequest extends HttpServletRequestWrapper {
   private static final Pattern PASSED =
-      Pattern.compile(
-          "range|content-md5|x-amz-(copy-source(-range)?|metadata-directive|checksum-.*)");
+      Pattern.compile("content-md5|x-amz-(copy-source|metadata-directive|checksum-.*)");
 
   private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final Operation.Target target;

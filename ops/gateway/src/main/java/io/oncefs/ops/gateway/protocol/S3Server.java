@@ -104,7 +104,9 @@ public final class S3Server implements AutoCloseable {
     Code code = status < 500 ? Code.InvalidRequest : Code.ServiceUnavailable;
     Object reason = request.getAttribute(ErrorHandler.ERROR_MESSAGE);
     response.getHeaders().put("Content-Type", "application/xml");
-    byte[] document = new ErrorResponse(status, code.name(), String.valueOf(reason)).document();
+    String id = RequestIds.next();
+    response.getHeaders().put(RequestIds.HEADER, id);
+    byte[] document = new ErrorResponse(status, code.name(), String.valueOf(reason)).document(id);
     response.write(true, ByteBuffer.wrap(document), callback);
     return true;
   }

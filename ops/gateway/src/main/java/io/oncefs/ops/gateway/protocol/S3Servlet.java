@@ -2,7 +2,9 @@ package io.oncefs.ops.gateway.protocol;
 
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.ops.gateway.store.Appends;
+import io.oncefs.ops.gateway.store.BucketRules;
 import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.Clock;
@@ -11,18 +13,21 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * Takes each request through authentication and dispatch, and answers a failure with an S3 error.
  */
 public final class S3Servlet extends HttpServlet {
+  private final String root;
   private final Callers callers;
   private final Authenticator authenticator;
   private final Clock clock;
   private final GatewayMetrics metrics;
   private final Audit audit;
-  private final ProxyDispatcher dispatcher;
+  private final CrossOrigin crossOrigin;
+  private final Dispatcher dispatcher;
 
   /**
    * Creates the servlet.
@@ -33,15 +38,18 @@ public final class S3Servlet extends HttpServlet {
       String root,
       Callers callers,
       Appends appends,
+      BucketRules rules,
       Clock clock,
       MetricRegistry metrics,
       Audit audit) {
+    this.root = root;
     this.callers = callers;
     this.authenticator = new Authenticator(callers, clock);
     this.clock = clock;
     this.metrics = new GatewayMetrics(metrics);
     this.audit = audit;
-    this.dispatcher = new ProxyDispatcher(root, appends);
+    this.crossOrigin = new CrossOrigin(root, rules);
+    this.dispatcher = new Dispatcher(new ProxyDispatcher(root, appends), rules);
   }
 
   @Override
@@ -50,16 +58,22 @@ public final class S3Servlet extends HttpServlet {
     RequestBody body = new RequestBody(http);
     Operation operation = null;
     Caller caller = null;
+    Map<String, String> corsHeaders = Map.of();
     try {
       S3Request request = new S3Request(http);
-      Signature signature = null;
-      AccessKey key = null;
-      if (callers.areAnonymous()) {
+      boolean anonymous = callers.areAnonymous();
+      if (anonymous) {
         Authenticator.refuseWebPages(http);
-      } else {
-        signature = Signature.of(request);
-        key = authenticator.authenticate(signature);
       }
+      corsHeaders = crossOrigin.headersFor(request);
+      corsHeaders.forEach(response::setHeader);
+      if (CrossOrigin.isPreflight(request)) {
+        response.setHeader(RequestIds.HEADER, RequestIds.next());
+        return;
+      }
+      refuseFormUpload(request);
+      Signature signature = anonymous ? null : Signature.of(request);
+      AccessKey key = signature == null ? null : authenticator.authenticate(signature);
       caller = callers.acquire(key);
       operation =
           Operation.of(http.getMethod(), request.target(), request.parameters(), request.headers());
@@ -70,7 +84,7 @@ public final class S3Servlet extends HttpServlet {
               signature,
               key == null ? "" : key.secret(),
               operation != Operation.CompleteMultipartUpload);
-      try (Exchange exchange = new Exchange(request, operation, response, caller, payload)) {
+      try (Exchange exchange = new Exchange(root, request, operation, response, caller, payload)) {
         dispatcher.dispatch(exchange);
       }
     } catch (IOException | RuntimeException failure) {
@@ -81,13 +95,25 @@ public final class S3Servlet extends HttpServlet {
         CallContext anonymous = new CallContext("anonymous", Set.of()).from(http.getRemoteAddr());
         audit.denial(anonymous, http.getMethod(), http.getRequestURI(), error.code());
       }
-      error.send(http, response);
+      error.send(http, response, corsHeaders);
     } finally {
       if (caller != null) {
         callers.release(caller);
       }
       metrics.record(
           operation == null ? "Other" : operation.name(), response, body, clock.nanos() - start);
+    }
+  }
+
+  /** A form has its signature in the body, so it would otherwise be refused as unsigned. */
+  private static void refuseFormUpload(S3Request request) throws S3Error {
+    if (request.http().getMethod().equals("POST")
+        && request.target() == Operation.Target.BUCKET
+        && request
+            .headers()
+            .getOrDefault("content-type", "")
+            .matches("(?is)multipart/form-data.*")) {
+      throw Operation.notImplemented("form uploads; use a presigned PUT");
     }
   }
 }

@@ -21,6 +21,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gaul.s3proxy.auth.AuthenticationType;
@@ -40,6 +41,10 @@ final class Signature {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
   private static final Pattern SIGNED_HEADERS = Pattern.compile("SignedHeaders=([^,]*),");
+
+  /** These select an operation, but S3Proxy leaves them out of a signature of version 2. */
+  private static final Set<String> UNSIGNED_IN_V2 =
+      Set.of("attributes", "cors", "encryption", "tagging");
 
   /** S3Proxy holds a signed chunk in memory. SDKs send at most 128 KiB. */
   private static final int CHUNK_BYTES_MAX = 1 << 20;
@@ -124,6 +129,9 @@ final class Signature {
     } else if (request.parameters().keySet().stream().anyMatch(Signature::isAmz)) {
       // Version 2 signs these as headers only, and boto3 repeats them in the URL.
       requireRepeatedAsHeaders();
+    }
+    if (!version4 && !Collections.disjoint(request.parameters().keySet(), UNSIGNED_IN_V2)) {
+      throw denied("Sign this request with " + V4 + ".");
     }
     if (!version4 && now.getEpochSecond() >= seconds("Expires")) {
       throw expired();

@@ -37,6 +37,9 @@ final class UploadCompletion {
     this.uploads = new MultipartUploads(exchange.caller);
     this.upload = upload;
     this.stored = uploads.parts(upload);
+    if (stored.isEmpty()) {
+      throw new S3Error(Code.InvalidPart, "The upload has no parts.");
+    }
     // S3Proxy does not remember the type, and needs it for the checksum in its response.
     exchange.proxied.set(
         "x-amz-checksum-type",

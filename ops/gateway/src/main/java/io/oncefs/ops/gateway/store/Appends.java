@@ -93,6 +93,7 @@ public final class Appends {
    * @param requestId an id that is the same for all attempts of a request; null if the client sends
    *     none
    * @param headers the headers of an object that is created
+   * @param conditions only {@code If-Match} applies, and not to a retry of a stored append
    * @return the digests of the object as of this append
    */
   public Digests append(
@@ -101,7 +102,8 @@ public final class Appends {
       long offset,
       byte[] bytes,
       @Nullable String requestId,
-      Map<String, String> headers)
+      Map<String, String> headers,
+      Preconditions conditions)
       throws IOException {
     if (object.isDirectory()) {
       throw ObjectStore.directoryWithContent();
@@ -114,7 +116,7 @@ public final class Appends {
             : ByteBuffer.wrap(MD5.hash(requestId.getBytes(UTF_8))).getLong();
     long sequence = firstSequence(offset) + (hash >>> (Long.SIZE - HASH_BITS));
     Request request =
-        new Request(caller, object, offset, bytes, sequence, headers, new AtomicLong());
+        new Request(caller, object, offset, bytes, sequence, headers, conditions, new AtomicLong());
     for (int attempt = 0; attempt < ObjectStore.ATTEMPTS; attempt++) {
       Writers writers = open.get(new Key(caller, object), key -> new Writers());
       synchronized (writers) {
@@ -172,6 +174,7 @@ public final class Appends {
       byte[] bytes,
       long sequence,
       Map<String, String> headers,
+      Preconditions conditions,
       AtomicLong createdId) {
     Appender writer(Writers writers, FileInfo file, int generation) throws IOException {
       // On a secure cluster, only this prefix lets a user have a writer in another user's file.
@@ -189,6 +192,7 @@ public final class Appends {
   private long attempt(Request request, Writers writers) throws IOException {
     FileInfo file = existingOrNew(request);
     if (request.offset() == file.length()) {
+      requireMatch(request, file);
       if (request.offset() == 0 && file.id() != request.createdId().get()) {
         requireSameHeaders(request);
       }
@@ -198,11 +202,28 @@ public final class Appends {
     } else if (request.offset() < file.length() && isRecorded(request, writers, file)) {
       duplicates.inc();
     } else {
+      requireMatch(request, file);
       throw new S3Error(
           Code.InvalidWriteOffset,
           "The offset must be the size of the object, which is " + file.length() + ".");
     }
     return file.id();
+  }
+
+  /**
+   * Checks {@code If-Match}. An earlier ETag of the same bytes matches too, because a failed
+   * attempt can change the ETag of an upload without appending.
+   */
+  private static void requireMatch(Request request, FileInfo file) throws IOException {
+    if (request.conditions().ifMatch() == null) {
+      return;
+    }
+    ObjectStore.Opened current = new ObjectStore(request.caller()).open(request.object());
+    if (current.info().file().id() != file.id() || current.info().size() != file.length()) {
+      throw new Moved();
+    }
+    ObjectInfo named = current.versionMatching(request.conditions());
+    request.conditions().requireMatch(named.size() == file.length() ? named : current.info());
   }
 
   /** Refuses headers that an existing empty object lacks, because they would not be stored. */
@@ -223,7 +244,7 @@ public final class Appends {
     FileInfo file = objects.stat(object);
     if (file != null) {
       return file;
-    } else if (request.offset() > 0) {
+    } else if (request.offset() > 0 || request.conditions().ifMatch() != null) {
       throw objects.missing(object);
     }
     OnceFs fs = request.caller().fs();

@@ -8,7 +8,9 @@ import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.PreconditionFailed;
+import io.oncefs.client.ReadOnly;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -43,11 +45,12 @@ public final class Buckets {
     return buckets;
   }
 
-  /** Checks that the bucket of a path exists. */
-  public void require(ObjectPath inside) throws IOException {
+  /** Checks that the bucket of a path exists, and returns its directory. */
+  public FileInfo require(ObjectPath inside) throws IOException {
     try {
-      if (fs.stat(inside.bucket()).directory()) {
-        return;
+      FileInfo found = fs.stat(inside.bucket());
+      if (found.directory()) {
+        return found;
       }
     } catch (NotFound | NotADirectory none) {
       // Reported below, like a file of that name.
@@ -56,12 +59,13 @@ public final class Buckets {
   }
 
   /** Checks that a bucket exists and that the caller may list it. */
-  public void requireReadable(ObjectPath bucket) throws IOException {
-    require(bucket);
+  public FileInfo requireReadable(ObjectPath bucket) throws IOException {
+    FileInfo found = require(bucket);
     List<FileInfo> unused = fs.list(bucket.bucket(), "", 1);
+    return found;
   }
 
-  static S3Error missing() {
+  public static S3Error missing() {
     return new S3Error(Code.NoSuchBucket, "The bucket does not exist.");
   }
 
@@ -105,6 +109,11 @@ public final class Buckets {
       FileInfo found = fs.stat(bucket.bucket());
       if (!found.directory()) {
         throw missing();
+      }
+      try {
+        boolean unused = new Directories(caller).removeKeyless(bucket);
+      } catch (NotFound | PreconditionFailed | PermissionDenied | ReadOnly stays) {
+        // The deletion of the bucket reports why it cannot be deleted.
       }
       fs.delete(bucket.bucket(), false, FileCondition.ifId(found.id()));
     } catch (NotFound | PreconditionFailed gone) {

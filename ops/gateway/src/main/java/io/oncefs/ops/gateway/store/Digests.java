@@ -25,6 +25,9 @@ public record Digests(String etag, String algorithm, String checksum) {
   static final String ATTRIBUTE = ObjectInfo.PREFIX + "digests";
 
   private static final Pattern STORED = Pattern.compile("([0-9a-f-]+) (\\w*) (\\S*)");
+  private static final Pattern STORED_WITH_VERSION =
+      Pattern.compile("(\\d{1,18}) (\\d{1,18}) \\S+ " + STORED.pattern());
+  private static final Pattern DERIVED = Pattern.compile("[0-9a-f]{16}([0-7][0-9a-f]{15})-1");
   private static final Digests EMPTY = new Digests("d41d8cd98f00b204e9800998ecf8427e", "", "");
 
   static Digests of(FileInfo file, byte @Nullable [] attribute) {
@@ -38,9 +41,46 @@ public record Digests(String etag, String algorithm, String checksum) {
     return file.directory() ? EMPTY : derived(file.id(), file.length());
   }
 
+  /** A length that a file has had, and its digests then. */
+  record Version(long length, Digests digests) {}
+
+  /** Returns the version of a file that had an ETag; null if the ETag is of another file. */
+  static @Nullable Version versionWith(String etag, FileInfo file, byte @Nullable [] attribute) {
+    Matcher stored =
+        STORED_WITH_VERSION.matcher(attribute == null ? "" : new String(attribute, UTF_8));
+    if (stored.matches()
+        && Long.parseLong(stored.group(1)) == file.id()
+        && stored.group(3).equals(etag)) {
+      return new Version(
+          Long.parseLong(stored.group(2)), new Digests(etag, stored.group(4), stored.group(5)));
+    }
+    Matcher derived = DERIVED.matcher(etag);
+    if (!derived.matches()) {
+      return null;
+    }
+    long length = HexFormat.fromHexDigitsToLong(derived.group(1));
+    Digests digests = derived(file.id(), length);
+    return digests.etag.equals(etag) ? new Version(length, digests) : null;
+  }
+
   static Digests derived(long id, long length) {
     return new Digests(
         HexFormat.of().toHexDigits(id) + HexFormat.of().toHexDigits(length) + "-1", "", "");
+  }
+
+  /** Returns the ETag as a header has it. */
+  public String quotedEtag() {
+    return '"' + etag + '"';
+  }
+
+  /** Returns the name of the XML element for the checksum, such as {@code ChecksumCRC32}. */
+  public String checksumElement() {
+    return "Checksum" + algorithm;
+  }
+
+  /** Returns null if there is no checksum. */
+  public @Nullable String checksumOrNull() {
+    return algorithm.isEmpty() ? null : checksum;
   }
 
   /** Whether these were computed from the bytes of the file. */

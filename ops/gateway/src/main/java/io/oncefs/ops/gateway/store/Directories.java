@@ -16,15 +16,22 @@ import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Creates and removes the directories of a bucket as its keys come and go.
  *
  * <p>The key {@code d/} exists if the directory is empty, or was put under that key. A directory is
  * removed with its last entry, unless that would lose something that was set on it.
+ *
+ * <p>A directory that exists only for the keys below it is <em>implicit</em>. It is empty just
+ * before its first key is put and just after its last one is deleted, so an attribute says that it
+ * is no key.
  */
 final class Directories {
   private static final String MARKER = ObjectInfo.PREFIX + "directory";
+  private static final String IMPLICIT = ObjectInfo.PREFIX + "implicit";
+  private static final int STICKY = Integer.parseInt("1000", 8);
   private static final int USUAL_MODE = Integer.parseInt("755", 8);
   private static final int NEW_FILE_MODE = Integer.parseInt("644", 8);
   private static final int OWNER_WRITE = Integer.parseInt("200", 8);
@@ -60,22 +67,33 @@ final class Directories {
     }
   }
 
-  /** Creates one directory. Whoever may write its parent may write it too. */
+  /** Creates one implicit directory. Whoever may write its parent may write it too. */
   private void mkdir(ObjectPath directory) throws OnceFsException {
-    FilePermissions parent = caller.secure() ? fs.permissions(directory.parent().path()) : null;
-    if (parent == null || modeBelow(parent) == USUAL_MODE) {
+    FilePermissions parent = fs.permissions(directory.parent().path());
+    int mode = caller.secure() ? modeBelow(parent) : USUAL_MODE;
+    String group = parent.group();
+    boolean mayTakeGroup =
+        group.isEmpty() || !caller.secure() || fs.whoami().groups().contains(group);
+    if (!mayTakeGroup && mode == USUAL_MODE) {
+      // Only a directory that is created in place inherits a group that the caller is not in.
       fs.mkdir(directory.path());
+      fs.setAttribute(directory.path(), IMPLICIT, new byte[0]);
       return;
     }
-    // Set the directory's permissions before renaming it into place, so that another user's
-    // concurrent put is not refused.
+    // Prepare the directory before renaming it into place, so that no listing takes it for a key,
+    // and another user's concurrent put is not refused.
     Staging staging = new Staging(caller);
     String staged = staging.newPath();
     try {
-      fs.mkdir(staged);
-      // The group's write permission must not go to another group.
-      boolean sameGroup = takeGroup(staged, parent);
-      fs.chmod(staged, sameGroup ? modeBelow(parent) : modeBelow(parent) & ~GROUP_WRITE);
+      fs.mkdirs(staged);
+      fs.setAttribute(staged, IMPLICIT, new byte[0]);
+      if (mayTakeGroup && !group.isEmpty()) {
+        fs.chown(staged, "", group);
+      }
+      if (mode != USUAL_MODE) {
+        // The group's write permission must not go to another group.
+        fs.chmod(staged, mayTakeGroup ? mode : mode & ~GROUP_WRITE);
+      }
       fs.rename(staged, directory.path());
     } catch (OnceFsException failed) {
       staging.discard(staged);
@@ -109,17 +127,6 @@ final class Directories {
       wanted = new FilePermissions(owner, wanted.group(), wanted.mode()).limitedBy(source);
     }
     fs.setPermissions(staged, wanted);
-  }
-
-  /** Returns false if the caller is not in the parent's group, and so cannot set it. */
-  private boolean takeGroup(String staged, FilePermissions parent) throws OnceFsException {
-    if (parent.group().isEmpty()) {
-      return true;
-    } else if (!fs.whoami().groups().contains(parent.group())) {
-      return false;
-    }
-    fs.chown(staged, "", parent.group());
-    return true;
   }
 
   /** Fails if the caller may not create an object. The masters check again when it is published. */
@@ -173,6 +180,61 @@ final class Directories {
     return fs.attributes(path).containsKey(MARKER);
   }
 
+  /** Whether a directory is a key. */
+  boolean isKey(ObjectPath directory, boolean empty) throws OnceFsException {
+    Set<String> attributes = fs.attributes(directory.path()).keySet();
+    return empty
+        ? !attributes.equals(Set.of(IMPLICIT))
+            || hasSettings(directory, fs.permissions(directory.path()))
+        : attributes.contains(MARKER);
+  }
+
+  /**
+   * Prepares a directory for the deletion of an entry. It and its parents become implicit, as far
+   * as {@link #prune} would remove them. This is needed only for those that no gateway has created.
+   */
+  void markImplicit(ObjectPath directory) throws OnceFsException {
+    try {
+      for (ObjectPath each = directory; !each.isBucket(); each = each.parent()) {
+        Set<String> attributes = fs.attributes(each.path()).keySet();
+        if (attributes.isEmpty() && isPlain(each) && maySetAttributes(each)) {
+          fs.setAttribute(each.path(), IMPLICIT, new byte[0]);
+        } else if (!attributes.equals(Set.of(IMPLICIT))) {
+          return;
+        }
+      }
+    } catch (NotFound | NotADirectory | PermissionDenied | ReadOnly notOurs) {
+      // The deletion itself reports these, if they concern it.
+    }
+  }
+
+  private boolean maySetAttributes(ObjectPath directory) throws OnceFsException {
+    FilePermissions permissions = fs.permissions(directory.path());
+    return (permissions.mode() & STICKY) == 0 || isOwn(permissions);
+  }
+
+  /**
+   * Removes the directories in a directory for as long as they hold no key. A killed gateway, or a
+   * client that does not use S3, may have left them. Returns whether the directory is now empty.
+   */
+  boolean removeKeyless(ObjectPath directory) throws OnceFsException {
+    while (true) {
+      List<FileInfo> first = fs.list(directory.path(), "", 1);
+      if (first.isEmpty()) {
+        return true;
+      }
+      FileInfo entry = first.get(0);
+      ObjectPath child = directory.child(entry);
+      if (!entry.directory()
+          || isKey(child, isEmpty(child.path()))
+          || !removeKeyless(child)
+          || isKey(child, true)) {
+        return false;
+      }
+      fs.delete(child.path(), false, FileCondition.ifId(entry.id()));
+    }
+  }
+
   boolean isEmpty(String path) throws OnceFsException {
     return fs.list(path, "", 1).isEmpty();
   }
@@ -201,19 +263,32 @@ final class Directories {
     }
   }
 
+  /** Whether the caller may remove a directory without losing something that was set on it. */
   private boolean isPlain(ObjectPath directory) throws OnceFsException {
-    String path = directory.path();
-    if (!fs.attributes(path).isEmpty()
-        || fs.quota(path).isPresent()
-        || fs.retention(path).filter(each -> each.path().equals(path)).isPresent()) {
+    if (!Set.of(IMPLICIT).containsAll(fs.attributes(directory.path()).keySet())) {
       return false;
     }
-    FilePermissions permissions = fs.permissions(path);
-    if (permissions.mode() == USUAL_MODE) {
-      return !caller.secure() || permissions.owner().equals(caller.user());
-    }
+    FilePermissions permissions = fs.permissions(directory.path());
     // Any user of a shared directory may have created it.
-    FilePermissions parent = fs.permissions(directory.parent().path());
-    return permissions.mode() == modeBelow(parent) && permissions.group().equals(parent.group());
+    return (permissions.mode() != USUAL_MODE || isOwn(permissions))
+        && !hasSettings(directory, permissions);
+  }
+
+  private boolean isOwn(FilePermissions permissions) {
+    return !caller.secure() || permissions.owner().equals(caller.user());
+  }
+
+  /** Whether a directory has its own quota, retention or mode. */
+  private boolean hasSettings(ObjectPath directory, FilePermissions permissions)
+      throws OnceFsException {
+    String path = directory.path();
+    if (permissions.mode() != USUAL_MODE) {
+      FilePermissions parent = fs.permissions(directory.parent().path());
+      if (permissions.mode() != modeBelow(parent) || !permissions.group().equals(parent.group())) {
+        return true;
+      }
+    }
+    return fs.quota(path).isPresent()
+        || fs.retention(path).filter(each -> each.path().equals(path)).isPresent();
   }
 }

@@ -55,7 +55,7 @@ final class KeyWalk {
         enter(top, prefix.substring(top.length()), fromStart ? "" : after.substring(top.length()));
     if (fromStart && top.equals(prefix)) {
       FileInfo directory = new ObjectStore(caller).stat(new ObjectPath(bucket, top));
-      if (directory != null && isObject(directory, cursor)) {
+      if (directory != null && isObject(top, cursor)) {
         first = new Entry(top, directory);
       }
     }
@@ -70,11 +70,9 @@ final class KeyWalk {
     return cursor;
   }
 
-  private boolean isObject(FileInfo directory, DirectoryCursor all) throws OnceFsException {
+  private boolean isObject(String key, DirectoryCursor all) throws OnceFsException {
     try {
-      boolean empty = !all.hasNext();
-      // Also for an empty one, which may be empty only because it was deleted.
-      return directories.isMarked(directory.path()) || empty;
+      return directories.isKey(new ObjectPath(bucket, key), !all.hasNext());
     } catch (NotFound | NotADirectory deleted) {
       return false;
     }
@@ -100,7 +98,7 @@ final class KeyWalk {
         return new Entry(key, file);
       } else if (level.after().startsWith(name)) {
         enter(key, "", level.after().substring(name.length()));
-      } else if (isObject(file, enter(key, "", ""))) {
+      } else if (isObject(key, enter(key, "", ""))) {
         return new Entry(key, file);
       }
     }

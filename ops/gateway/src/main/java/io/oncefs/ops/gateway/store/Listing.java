@@ -82,12 +82,16 @@ public record Listing(
         FileInfo file =
             each.getValue().lengthExact() ? each.getValue() : fs.stat(each.getValue().id());
         objects.put(
-            each.getKey(),
-            new ObjectInfo(file, Digests.of(file, digests.get(file.path())), Map.of()));
+            each.getKey(), new ObjectInfo(file, Digests.of(file, digests.get(file.path()))));
       } catch (NotFound deleted) {
         // It was deleted while its length was looked up.
       }
     }
     return objects;
+  }
+
+  /** Compares keys in the order of a listing. */
+  public static int compare(String key, String other) {
+    return DirectoryCursor.compare(key, other);
   }
 }

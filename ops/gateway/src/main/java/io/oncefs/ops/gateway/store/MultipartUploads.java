@@ -114,6 +114,12 @@ public final class MultipartUploads {
     }
   }
 
+  /** Whether an object is the result of the upload with an id. */
+  public boolean hasProduced(ObjectPath object, String id) throws IOException {
+    ObjectInfo current = objects.find(object);
+    return current != null && current.parts().upload().equals(PartLayout.tokenOf(object, id));
+  }
+
   /** Returns the uploads into a bucket. */
   public List<Summary> list(ObjectPath bucket) throws IOException {
     new Buckets(caller).requireReadable(bucket);
@@ -228,7 +234,7 @@ public final class MultipartUploads {
       for (FileInfo each : files) {
         parts.put(
             Integer.valueOf(each.name()),
-            new ObjectInfo(each, Digests.of(each, digests.get(each.path())), Map.of()));
+            new ObjectInfo(each, Digests.of(each, digests.get(each.path()))));
       }
       return parts;
     } catch (NotFound ended) {
@@ -256,6 +262,8 @@ public final class MultipartUploads {
       FileInfo file = fs.concat(whole, cloneAll(parts, work));
       Staging.requireWhole(file, parts.stream().mapToLong(each -> each.file().length()).sum());
       digests.store(fs, file);
+      fs.setAttribute(
+          whole, PartLayout.ATTRIBUTE, PartLayout.of(upload, parts).encode(digests.etag()));
       objects.publish(whole, upload.object(), conditions, sourcesOf(upload));
     } finally {
       staging.discard(work);

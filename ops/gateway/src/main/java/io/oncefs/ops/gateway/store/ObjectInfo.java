@@ -11,20 +11,28 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An object: its file, and what the file's attributes say about it.
  *
- * @param headers the content headers and the user metadata, by their HTTP names in lower case
+ * @param size the length of the file, or less for an earlier version of a file that has grown
+ * @param attributes those of the file; empty if they were not read
  */
-public record ObjectInfo(FileInfo file, Digests digests, Map<String, String> headers) {
+public record ObjectInfo(
+    FileInfo file, long size, Digests digests, Map<String, byte[]> attributes) {
   /** The start of the names of all attributes that the gateway uses. */
   static final String PREFIX = "s3.";
 
   private static final Pattern HEADER =
       Pattern.compile(
-          "cache-control|content-(disposition|encoding|language|type)|expires"
+          "cache-control|content-(disposition|encoding|language|type)|expires|x-amz-tagging"
               + "|x-amz-meta-[a-z0-9!#$%&'*+.^_`|~-]+");
+
+  /** Describes an object without its headers. */
+  ObjectInfo(FileInfo file, Digests digests) {
+    this(file, file.length(), digests, Map.of());
+  }
 
   /** Whether a header, named in lower case, is stored with an object. */
   public static boolean isStored(String header) {
@@ -33,7 +41,34 @@ public record ObjectInfo(FileInfo file, Digests digests, Map<String, String> hea
 
   static ObjectInfo of(FileInfo file, Map<String, byte[]> attributes) {
     return new ObjectInfo(
-        file, Digests.of(file, attributes.get(Digests.ATTRIBUTE)), headersIn(attributes));
+        file, file.length(), Digests.of(file, attributes.get(Digests.ATTRIBUTE)), attributes);
+  }
+
+  /**
+   * Returns the content headers, the user metadata and the tags, by their HTTP names in lower case.
+   */
+  public Map<String, String> headers() {
+    return headersIn(attributes);
+  }
+
+  public Tags tags() {
+    try {
+      return Tags.parse(headers().getOrDefault(Tags.HEADER, ""));
+    } catch (S3Error notSetByAGateway) {
+      return Tags.NONE;
+    }
+  }
+
+  public PartLayout parts() {
+    return PartLayout.decode(this, attributes.get(PartLayout.ATTRIBUTE));
+  }
+
+  /** Returns the version of this file that had an ETag; null if the ETag is of another file. */
+  @Nullable ObjectInfo versionWith(String etag) {
+    Digests.Version version = Digests.versionWith(etag, file, attributes.get(Digests.ATTRIBUTE));
+    return version == null
+        ? null
+        : new ObjectInfo(file, version.length(), version.digests(), attributes);
   }
 
   static Map<String, String> headersIn(Map<String, byte[]> attributes) {

@@ -2,6 +2,7 @@ package io.oncefs.ops.gateway.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.client.FileInfo;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.util.regex.Pattern;
@@ -28,7 +29,7 @@ public record ObjectPath(String bucket, String key) {
     return new ObjectPath((root.equals("/") ? "" : root) + "/" + name, "");
   }
 
-  static boolean isBucketName(String name) {
+  public static boolean isBucketName(String name) {
     return BUCKET.matcher(name).matches();
   }
 
@@ -70,6 +71,16 @@ public record ObjectPath(String bucket, String key) {
 
   boolean isBucket() {
     return key.isEmpty();
+  }
+
+  /** Returns an entry of this directory. */
+  ObjectPath child(FileInfo entry) {
+    return new ObjectPath(bucket, key + DirectoryCursor.keyOf(entry));
+  }
+
+  /** Returns the name of the bucket. */
+  public String bucketName() {
+    return bucket.substring(bucket.lastIndexOf('/') + 1);
   }
 
   /** Returns the directory that holds this, which may be the bucket. */

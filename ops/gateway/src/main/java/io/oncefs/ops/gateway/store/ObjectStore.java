@@ -1,5 +1,7 @@
 package io.oncefs.ops.gateway.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.FileCondition;
 import io.oncefs.client.FileInfo;
@@ -19,6 +21,8 @@ import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads, replaces, copies and deletes whole objects. */
@@ -50,7 +54,7 @@ public final class ObjectStore {
     }
   }
 
-  private @Nullable ObjectInfo find(ObjectPath object) throws IOException {
+  @Nullable ObjectInfo find(ObjectPath object) throws IOException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       FileInfo file = stat(object);
       if (file == null) {
@@ -59,9 +63,7 @@ public final class ObjectStore {
       try {
         ObjectInfo info = ObjectInfo.of(file, fs.attributes(file.path()));
         if (file.directory()) {
-          return directories.isMarked(file.path()) || directories.isEmpty(file.path())
-              ? info
-              : null;
+          return directories.isKey(object, directories.isEmpty(file.path())) ? info : null;
         }
         // Stored digests name their file. Without them, the attributes may be of its successor.
         if (info.digests().areOfContent(file) || fs.stat(file.path()).id() == file.id()) {
@@ -89,7 +91,24 @@ public final class ObjectStore {
   }
 
   /** An object, and its file, which stays readable if the object is replaced. */
-  public record Opened(ObjectInfo info, @Nullable ReadChannel channel) {}
+  public record Opened(ObjectInfo info, @Nullable ReadChannel channel) {
+    /**
+     * Returns the earlier version that {@code If-Match} names, if the file has only grown since.
+     * Otherwise returns the current version.
+     */
+    public ObjectInfo versionMatching(Preconditions conditions) throws IOException {
+      String etags = conditions.ifMatch();
+      if (etags == null || channel == null || Preconditions.matches(etags, info)) {
+        return info;
+      }
+      long unchanged = Math.min(info.size(), channel.untruncatedSize());
+      return Preconditions.etagsIn(etags).stream()
+          .flatMap(etag -> Stream.ofNullable(info.versionWith(etag)))
+          .filter(earlier -> earlier.size() <= unchanged)
+          .findFirst()
+          .orElse(info);
+    }
+  }
 
   /** Opens an object for reading. A directory has no channel. */
   public Opened open(ObjectPath object) throws IOException {
@@ -253,20 +272,20 @@ public final class ObjectStore {
   /**
    * Copies an object by cloning its file.
    *
-   * @param headers null to keep those of the source
+   * @param headers gives the headers of the copy for those of the source
    */
   public ObjectInfo copy(
       ObjectPath from,
       Preconditions ofSource,
       ObjectPath to,
-      @Nullable Map<String, String> headers,
+      UnaryOperator<Map<String, String>> headers,
       Preconditions conditions)
       throws IOException {
     checkWritable(to, conditions);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       ObjectInfo source = head(from);
       ofSource.require(source);
-      Map<String, String> wanted = headers == null ? source.headers() : headers;
+      Map<String, String> wanted = headers.apply(source.headers());
       if (from.isDirectory() != to.isDirectory()) {
         throw directoryWithContent();
       } else if (to.isDirectory()) {
@@ -284,11 +303,11 @@ public final class ObjectStore {
           if (known) {
             source.digests().store(fs, copy);
           }
-          if (headers != null) {
-            ObjectInfo.replaceHeaders(fs, staged, headers);
+          if (!wanted.equals(source.headers())) {
+            ObjectInfo.replaceHeaders(fs, staged, wanted);
           }
           publish(staged, to, conditions, limit == null ? List.of() : List.of(limit));
-          return new ObjectInfo(copy, known ? source.digests() : Digests.of(copy, null), wanted);
+          return new ObjectInfo(copy, known ? source.digests() : Digests.of(copy, null));
         }
       } catch (IOException failed) {
         staging.discard(staged);
@@ -334,6 +353,7 @@ public final class ObjectStore {
         return;
       }
       try {
+        directories.markImplicit(object.parent());
         if (!file.directory()) {
           fs.delete(
               file.path(), false, conditional ? unchanged(file) : FileCondition.ifId(file.id()));
@@ -347,5 +367,38 @@ public final class ObjectStore {
       }
     }
     throw S3Error.contended(object.key());
+  }
+
+  /**
+   * Moves a file to the trash unless it was replaced or its length has changed. Returns whether it
+   * did.
+   */
+  boolean deleteIfUnchanged(ObjectPath object, FileInfo file) throws OnceFsException {
+    directories.markImplicit(object.parent());
+    try {
+      fs.delete(object.path(), false, unchanged(file));
+    } catch (NotFound | NotADirectory | PreconditionFailed changed) {
+      return false;
+    }
+    directories.prune(object.parent());
+    return true;
+  }
+
+  /** Replaces the tags of an object. Its ETag and modification time stay. */
+  public void setTags(ObjectPath object, Tags tags) throws IOException {
+    // Unlike head, stat needs no permission to read the file.
+    if (object.isDirectory() ? find(object) == null : stat(object) == null) {
+      throw missing(object);
+    }
+    String attribute = ObjectInfo.PREFIX + Tags.HEADER;
+    try {
+      if (tags.byKey().isEmpty()) {
+        fs.removeAttribute(object.path(), attribute);
+      } else {
+        fs.setAttribute(object.path(), attribute, tags.query().getBytes(UTF_8));
+      }
+    } catch (NotFound | NotADirectory deleted) {
+      throw missing(object);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.oncefs.ops.gateway.store;
 
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +38,19 @@ public record Preconditions(
     }
   }
 
-  static S3Error failed() {
+  public static S3Error failed() {
     return new S3Error(Code.PreconditionFailed, "A precondition of the request does not hold.");
   }
 
-  private static boolean matches(String tags, ObjectInfo object) {
-    return Stream.of(tags.split(",", -1))
-        .map(tag -> tag.strip().replaceAll("^(W/)?\"|\"$", ""))
+  static boolean matches(String tags, ObjectInfo object) {
+    return etagsIn(tags).stream()
         .anyMatch(tag -> tag.equals("*") || tag.equals(object.digests().etag()));
+  }
+
+  /** Returns the ETags in a header, without their quotes. */
+  static List<String> etagsIn(String header) {
+    return Stream.of(header.split(",", -1))
+        .map(tag -> tag.strip().replaceAll("^(W/)?\"|\"$", ""))
+        .toList();
   }
 }

@@ -39,7 +39,13 @@ class AppendsTest {
       throws IOException {
     Caller caller = new Caller(CLUSTER.fs(), "alice", false);
     return gateway.append(
-        caller, new ObjectPath("/bucket", key), offset, text.getBytes(UTF_8), id, Map.of());
+        caller,
+        new ObjectPath("/bucket", key),
+        offset,
+        text.getBytes(UTF_8),
+        id,
+        Map.of(),
+        Preconditions.NONE);
   }
 
   private static void assertRefused(Executable append) {

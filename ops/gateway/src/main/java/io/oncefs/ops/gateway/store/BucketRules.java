@@ -1,0 +1,181 @@
+package io.oncefs.ops.gateway.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.ops.gateway.store.S3Error.Code;
+import io.oncefs.ops.s3.AccessKeys;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Stores the CORS and lifecycle rules of buckets, with the gateway's own identity.
+ *
+ * <p>They are not attributes of the bucket, for two reasons. A preflight request has no user who
+ * could read them there. And every user who may write the bucket could forge the name of the user
+ * whose rights a lifecycle rule has.
+ *
+ * <p>Each document is in the attribute {@code rules} of an empty file, whose name is the bucket's
+ * id and the kind, such as {@code 17.cors}. Ids are never reused, so a new bucket has no rules.
+ *
+ * <pre>
+ * attribute = user "\n" [ group { "\t" group } ] "\n" document
+ * </pre>
+ */
+public final class BucketRules {
+  private static final String ATTRIBUTE = "rules";
+  private static final int DOCUMENT_BYTES_MAX = 60 << 10;
+  private static final Pattern NAME = Pattern.compile("([1-9]\\d{0,17})\\.([a-z]+)");
+
+  /** The kinds of documents. */
+  public enum Kind {
+    CORS,
+    LIFECYCLE;
+
+    private String suffix() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** A document, and the user who has set it, with the groups of that user's access key. */
+  public record Stored(long bucketId, String user, Set<String> groups, String document) {
+    public Xml xml() throws S3Error {
+      return Xml.parse(document.getBytes(UTF_8));
+    }
+  }
+
+  private final OnceFs own;
+  private final String directory;
+
+  /** Uses the gateway's own client. */
+  public BucketRules(OnceFs own, boolean secure) {
+    this.own = own;
+    this.directory = AccessKeys.rulesDirectory(secure);
+  }
+
+  private String pathOf(long bucketId, Kind kind) {
+    return directory + "/" + bucketId + "." + kind.suffix();
+  }
+
+  /**
+   * Validates a document, and replaces a bucket's rules with it. The caller must own the bucket.
+   */
+  public void put(Caller caller, ObjectPath bucket, Kind kind, Xml rules) throws IOException {
+    List<?> unused = kind == Kind.CORS ? CorsRule.parse(rules) : LifecycleRule.parse(rules);
+    String document = rules.document();
+    if (document.getBytes(UTF_8).length > DOCUMENT_BYTES_MAX) {
+      throw new S3Error(
+          Code.MaxMessageLengthExceeded, "A bucket's rules of one kind can have at most 60 KiB.");
+    }
+    String path = pathOf(ownedId(caller, bucket), kind);
+    List<String> groups = caller.secure() ? caller.fs().whoami().groups() : List.of();
+    byte[] value =
+        (caller.user() + "\n" + String.join("\t", groups) + "\n" + document).getBytes(UTF_8);
+    for (int attempt = 0; attempt < ObjectStore.ATTEMPTS; attempt++) {
+      try {
+        if (own.exists(path)) {
+          own.setAttribute(path, ATTRIBUTE, value);
+        } else {
+          own.newFile(path).attribute(ATTRIBUTE, value).create();
+        }
+        return;
+      } catch (AlreadyExists | NotFound raced) {
+        // Another request has just created or removed the rules.
+      }
+    }
+    throw S3Error.contended("the rules");
+  }
+
+  /** Removes a bucket's rules, if it has any. The caller must own the bucket. */
+  public void delete(Caller caller, ObjectPath bucket, Kind kind) throws IOException {
+    remove(pathOf(ownedId(caller, bucket), kind));
+  }
+
+  private static long ownedId(Caller caller, ObjectPath bucket) throws IOException {
+    long id = new Buckets(caller).require(bucket).id();
+    if (caller.secure()
+        && !caller.fs().permissions(bucket.bucket()).owner().equals(caller.user())) {
+      throw new S3Error(Code.AccessDenied, "Only the owner of a bucket may change its rules.");
+    }
+    return id;
+  }
+
+  private void remove(String path) throws OnceFsException {
+    try {
+      own.delete(path, false);
+      own.emptyTrash(path);
+    } catch (NotFound none) {
+      // There is nothing to remove.
+    }
+  }
+
+  /** Returns a bucket's rules to a caller who may list it. */
+  public Optional<Stored> get(Caller caller, ObjectPath bucket, Kind kind) throws IOException {
+    return read(new Buckets(caller).requireReadable(bucket).id(), kind);
+  }
+
+  /** Returns the CORS rules for a request that has not been authenticated. */
+  public List<CorsRule> corsRules(ObjectPath inside) throws IOException {
+    try {
+      Optional<Stored> stored = read(own.stat(inside.bucket()).id(), Kind.CORS);
+      return stored.isEmpty() ? List.of() : CorsRule.parse(stored.get().xml());
+    } catch (NotFound | NotADirectory | PermissionDenied noBucket) {
+      return List.of();
+    }
+  }
+
+  /** Returns the rules of the bucket with an id. */
+  public Optional<Stored> read(long bucketId, Kind kind) throws OnceFsException {
+    try {
+      byte[] value = own.attributes(pathOf(bucketId, kind)).getOrDefault(ATTRIBUTE, new byte[0]);
+      String[] lines = new String(value, UTF_8).split("\n", 3);
+      if (lines.length < 3) {
+        return Optional.empty();
+      }
+      Set<String> groups =
+          lines[1].isEmpty() ? Set.of() : Set.copyOf(List.of(lines[1].split("\t", -1)));
+      return Optional.of(new Stored(bucketId, lines[0], groups, lines[2]));
+    } catch (NotFound none) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Removes the rules of deleted buckets, and returns the ids of those that have lifecycle rules.
+   */
+  public List<Long> sweep() throws OnceFsException {
+    List<Long> ids = new ArrayList<>();
+    for (FileInfo each : own.exists(directory) ? own.list(directory) : List.<FileInfo>of()) {
+      Matcher name = NAME.matcher(each.name());
+      if (name.matches() && isDeleted(Long.parseLong(name.group(1)))) {
+        remove(each.path());
+      } else if (name.matches() && name.group(2).equals(Kind.LIFECYCLE.suffix())) {
+        ids.add(Long.valueOf(name.group(1)));
+      }
+    }
+    return ids;
+  }
+
+  private boolean isDeleted(long bucketId) throws OnceFsException {
+    try {
+      FileInfo unused = own.stat(bucketId);
+      return false;
+    } catch (NotFound deleted) {
+      return true;
+    } catch (PermissionDenied hidden) {
+      return false;
+    }
+  }
+}

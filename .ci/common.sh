@@ -26,7 +26,7 @@ install_tools() {
   local clients=${tools%/*}/s3-clients
   export PATH=$PATH:/usr/sbin:$tools/bin
   for each in prometheus chromium chromedriver:chromium-driver systemd-analyze:systemd \
-    ip:iproute2 mkfs.ext4:e2fsprogs pgrep:procps jq curl logrotate xz:xz-utils "$@"; do
+    ip:iproute2 mkfs.ext4:e2fsprogs pgrep:procps jq curl logrotate xz:xz-utils fusermount3:fuse3 "$@"; do
     command -v "${each%:*}" >/dev/null || packages+=("${each#*:}")
   done
   if [ ${#packages[@]} -gt 0 ]; then
@@ -37,5 +37,16 @@ install_tools() {
     micromamba create -q -y -p "$tools" -c conda-forge kubernetes-helm docker-compose actionlint || return 1
   fi
   [ -x "$clients/bin/aws" ] || micromamba create -q -y -p "$clients" -c conda-forge python=3.12 'awscli>=2.30' 'boto3>=1.40' \
-    rclone python-duckdb duckdb-extension-httpfs pyarrow deltalake
+    rclone python-duckdb duckdb-extension-httpfs pyarrow deltalake || return 1
+  install_javascript_sdk "${tools%/*}/s3-javascript"
+}
+
+# Installs Node.js from conda-forge, because Debian's is too old, and the locked version of the AWS SDK from npm.
+install_javascript_sdk() {
+  local prefix=$1 sources=ops/interop/s3/src/test/javascript
+  [ -x "$prefix/bin/node" ] || micromamba create -q -y -p "$prefix" -c conda-forge nodejs=22 || return 1
+  cmp -s "$sources/package-lock.json" "$prefix/installed.json" && return
+  cp "$sources"/package{,-lock}.json "$prefix" &&
+    (cd "$prefix" && PATH=$prefix/bin:$PATH npm ci --ignore-scripts --no-audit --no-fund --loglevel=error) &&
+    cp "$sources/package-lock.json" "$prefix/installed.json"
 }

@@ -12,7 +12,7 @@
 
   <artifactId>oncefs-interop-s3</artifactId>
   <name>OnceFS with S3 clients</name>
-  <description>Runs the AWS command line, boto3, rclone, DuckDB, pyarrow and deltalake against the gateway.</description>
+  <description>Runs the AWS command line, boto3, the JavaScript SDK, rclone, DuckDB, pyarrow and deltalake against the gateway.</description>
 
   <properties>
     <hadoop.version>3.4.2</hadoop.version>

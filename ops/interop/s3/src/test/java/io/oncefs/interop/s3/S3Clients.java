@@ -31,6 +31,7 @@ final class S3Clients {
               System.getenv()
                       .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache")
                   + "/oncefs/s3-clients"));
+  private static final Path JAVASCRIPT = INSTALLED.resolveSibling("s3-javascript");
   private static final Pattern EXPORT = Pattern.compile("export (\\w+)=(\\w+)");
 
   private final Path work;
@@ -46,6 +47,7 @@ final class S3Clients {
       environment.put(each.group(1), each.group(2));
     }
     environment.put("PATH", INSTALLED.resolve("bin") + ":/usr/bin:/bin");
+    environment.put("NODE_PATH", JAVASCRIPT.resolve("node_modules").toString());
     environment.put("HOME", work.toString());
     environment.put("LC_ALL", "C.UTF-8");
     environment.put("PYTHONDONTWRITEBYTECODE", "1");
@@ -116,6 +118,12 @@ final class S3Clients {
     String output = run(command);
     System.out.print(output);
     return output;
+  }
+
+  /** Runs a script of {@code src/test/javascript}. It must succeed. */
+  void javascript(String script) throws IOException, InterruptedException {
+    Path source = Checkout.root().resolve("ops/interop/s3/src/test/javascript").resolve(script);
+    run(List.of(JAVASCRIPT.resolve("bin/node").toString(), source.toString()));
   }
 
   private String run(List<String> command) throws IOException, InterruptedException {

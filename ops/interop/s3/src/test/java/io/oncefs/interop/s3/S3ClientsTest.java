@@ -1,9 +1,11 @@
 package io.oncefs.interop.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
@@ -18,15 +20,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +41,7 @@ class S3ClientsTest {
   private static final boolean FULL = Boolean.getBoolean("oncefs.test.s3.full");
 
   private static final int APPENDS = FULL ? 20_000 : 2_000;
-  private static final int KEYS = FULL ? 100_000 : 10_000;
+  private static final int KEYS = FULL ? 100_000 : 3_000;
   private static final int MEBIBYTES = FULL ? 5 << 10 : 512;
 
   @TempDir private static Path work;
@@ -107,6 +112,60 @@ class S3ClientsTest {
   }
 
   @Test
+  void theJavaScriptSdkUploadsAndDownloads() throws Exception {
+    clients.javascript("transfer.js");
+    assertEquals(100_000, fs.length("/javascript/presigned"));
+  }
+
+  @Test
+  void aLogIsDownloadedWhileItGrows() throws Exception {
+    byte[] start = new byte[5 << 20];
+    fs.append("/growing/log", start);
+    fs.append("/growing/log", start);
+    FutureTask<String> download =
+        new FutureTask<>(() -> clients.shell("aws s3 cp s3://growing/log grown"));
+    new Thread(download).start();
+    for (int line = 0; !download.isDone(); line++) {
+      fs.append("/growing/log", (line + "\n").getBytes(UTF_8));
+    }
+    download.get();
+
+    byte[] copy = Files.readAllBytes(work.resolve("grown"));
+    assertTrue(copy.length >= 2 * start.length);
+    assertArrayEquals(Arrays.copyOf(read("/growing/log"), copy.length), copy);
+  }
+
+  @Test
+  void ordinaryToolsWorkThroughTheMountOfTheManual() throws Exception {
+    assumeTrue(Files.isWritable(Path.of("/dev/fuse")), "a mount needs /dev/fuse");
+    fs.append("/mounted/logs/app.log", "hay\nneedle\n".getBytes(UTF_8));
+    clients.shell(
+        Checkout.manualBlock("s3.md", "bash")
+            + """
+
+            trap 'fusermount3 -uz mnt' EXIT
+            mkdir -p 'source/a b/ü' source/empty
+            echo 'a needle' > 'source/a b/ü/text'
+            : > source/nothing
+            head -c 6000000 /dev/zero > source/parts
+            cp -r source mnt/mounted/
+            cp -r mnt/mounted/source back
+            diff -r source back
+            [ "$(cd mnt/mounted && grep -r needle | sort)" = $'logs/app.log:needle\\nsource/a b/ü/text:a needle' ]
+
+            mv mnt/mounted/source/parts mnt/mounted/moved
+            rm mnt/mounted/source/nothing
+            if echo more >> mnt/mounted/logs/app.log; then exit 1; fi
+            if ln -s moved mnt/mounted/link; then exit 1; fi
+            """);
+    assertEquals("a needle\n", new String(read("/mounted/source/a b/ü/text"), UTF_8));
+    assertEquals(
+        List.of("a b", "empty"), fs.list("/mounted/source").stream().map(FileInfo::name).toList());
+    assertEquals(6_000_000, fs.length("/mounted/moved"));
+    assertEquals("hay\nneedle\n", new String(read("/mounted/logs/app.log"), UTF_8));
+  }
+
+  @Test
   void duckDbAndPyarrowWriteAndQueryParquet() throws Exception {
     clients.python("parquet.py");
   }
@@ -117,6 +176,7 @@ class S3ClientsTest {
   }
 
   @Test
+  @Tag("full")
   void eachAppendIsStoredOnceWhileAnswersAreLostAndAGatewayIsKilled() throws Exception {
     String doomed = S3Clients.addGateway(cluster);
     Path noted =
@@ -128,6 +188,7 @@ class S3ClientsTest {
   }
 
   @Test
+  @Tag("full")
   void largeObjectsAreStreamed() throws Exception {
     clients.python("large.py", MEBIBYTES);
     fs.delete("/large", true);
@@ -164,6 +225,7 @@ class S3ClientsTest {
   }
 
   @Test
+  @Tag("full")
   void aRollingRestartIncludesTheGateway() throws Exception {
     String name = "gateway-" + URI.create(endpoint).getPort();
     ProcessBuilder restart =

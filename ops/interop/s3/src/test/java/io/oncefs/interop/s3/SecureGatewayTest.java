@@ -13,10 +13,12 @@ import io.oncefs.interop.cluster.LiveCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On a secure cluster, a gateway speaks HTTPS and each key has the permissions of its user. */
+@Tag("full")
 class SecureGatewayTest {
   @TempDir private Path work;
 

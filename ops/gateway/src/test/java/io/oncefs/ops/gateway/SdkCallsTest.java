@@ -1,12 +1,12 @@
 package io.oncefs.ops.gateway;
 
-import io.oncefs.client.Appender;
 import static io.oncefs.ops.gateway.SdkClients.errorOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cli.SharedCluster;
@@ -280,7 +280,9 @@ class SdkCallsTest {
         fs.truncate(path, content.length());
         shortestCut = Math.min(shortestCut, content.length());
       } else {
-        try (Appender log = fs.appender(path).open()) { log.append(text.getBytes(UTF_8)); }
+        try (Appender log = fs.appender(path).open()) {
+          log.append(text.getBytes(UTF_8));
+        }
         content += text;
       }
       String current = s3.headObject(it -> it.bucket(bucket).key("log")).eTag();
@@ -455,7 +457,8 @@ class SdkCallsTest {
   void tagsAndMetadataFollowPutsCopiesAndUploads() {
     record Stored(Map<String, String> tags, Map<String, String> metadata) {}
     Map<String, Stored> model = new HashMap<>();
-    for (int step = 0; step < 40; step++) { String name = step < 2 ? "k" + step : "k" + random.nextInt(2);
+    for (int step = 0; step < 40; step++) {
+      String name = step < 2 ? "k" + step : "k" + random.nextInt(2);
       String other = name.equals("k0") ? "k1" : "k0";
       Map<String, String> tags = new HashMap<>();
       for (int i = random.nextInt(3); i > 0; i--) {

@@ -7,11 +7,13 @@ import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.storage.rocksdb.buffer.WriteBuffer;
 import io.oncefs.storage.rocksdb.database.Database;
 import io.oncefs.storage.rocksdb.database.DatabaseOptions;
+import io.oncefs.storage.rocksdb.disk.StoreProperties;
 import io.oncefs.storage.rocksdb.extent.ChunkFiles;
 import io.oncefs.storage.rocksdb.journal.CommitPipeline;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,6 +43,7 @@ public final class DiskSpace {
   private final ChunkFiles files;
   private final WriteBuffer buffer;
   private final Ballast ballast;
+  private final Path directory;
   private final FileStore disk;
   private final StoreSettings settings;
   private final long unflushedBytesMax;
@@ -64,6 +67,7 @@ public final class DiskSpace {
     this.ballast = new Ballast(directory, Math.min(settings.reserveBytes() / 4, BALLAST_BYTES_MAX));
     this.unflushedBytesMax = 2 * options.writeBuffersBytes() + options.payloadBufferBytes();
     this.disk = Files.getFileStore(directory);
+    this.directory = directory;
     this.settings = settings;
   }
 
@@ -156,7 +160,18 @@ public final class DiskSpace {
     }
   }
 
+  /** An unmounted disk leaves an empty directory, in which nothing may be written. */
+  private void requireStore() throws StoreFailed {
+    Path properties = directory.resolve(StoreProperties.FILE);
+    if (Files.notExists(properties)) {
+      throw new StoreFailed(
+          "the store in " + directory + " has vanished; its disk may have been unmounted",
+          new NoSuchFileException(properties.toString()));
+    }
+  }
+
   public Usage usage(long chunks) throws StoreFailed {
+    requireStore();
     growBallast();
     enableCompaction();
     recount();

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.StoreFailed;
+import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreSettings;
+import io.oncefs.storage.rocksdb.RocksStoreProvider;
 import io.oncefs.storage.rocksdb.disk.RecoveryHints;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -93,5 +98,23 @@ class BallastTest {
     assertFalse(advice.contains("mv "), advice);
     assertTrue(
         RecoveryHints.after(new IOException("Stale file handle"), "ID", directory).contains("mv "));
+  }
+
+  @Test
+  void isNotWrittenIntoTheDirectoryOfAVanishedDisk() throws Exception {
+    RocksStoreProvider provider = new RocksStoreProvider();
+    Path mountPoint = directory.resolve("disk");
+    provider.format(mountPoint, StoreRig.CLUSTER, StoreRig.STORE);
+    try (ChunkStore store = provider.open(mountPoint, new StoreSettings(16 << 20, 160 << 20, 0))) {
+      store.usage();
+      Files.move(mountPoint, directory.resolve("unmounted"));
+      Files.createDirectory(mountPoint);
+
+      assertThrows(StoreFailed.class, store::usage);
+      assertEquals(List.of(), List.of(mountPoint.toFile().list()));
+
+      Files.delete(mountPoint);
+      Files.move(directory.resolve("unmounted"), mountPoint);
+    }
   }
 }

@@ -1,6 +1,8 @@
 package io.oncefs.ops.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
@@ -58,25 +60,43 @@ public final class DaemonSettings {
     };
   }
 
-  /** Accepts a list or comma-separated text, and returns the text. */
+  /** Accepts a list, a list in quotes, or separated text, and returns comma-separated text. */
   private static ConfigValue checkDirectories(
       ConfigValue value, ConfigValue standard, Consumer<String> warn) {
     Checks.argument(
         value.valueType() == ConfigValueType.LIST || value.valueType() == ConfigValueType.STRING,
         "expected a list of directories");
     String text = String.valueOf(value.unwrapped());
-    if (value.unwrapped() instanceof List<?> list) {
+    if (unquote(value) instanceof List<?> list) {
       Checks.argument(
           list.stream().allMatch(each -> each instanceof String name && !name.contains(",")),
           "expected a list of directories without commas in their names");
       text = list.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
+    // A space separates directories only before a slash, because a name may contain spaces.
+    text = text.strip().replaceAll("(?<![,\\s])\\s+(?=/)", ",");
     Set<Path> seen = new HashSet<>();
     for (Path each : split(text)) {
+      if (!each.isAbsolute() || each.toString().matches(".*[:;]/.*")) {
+        warn.accept("'" + each + "' is read as the one directory " + canonical(each));
+      }
       Checks.argument(seen.add(canonical(each)), "%s is listed twice", each);
     }
     Checks.argument(seen.size() <= DISKS_MAX, "the maximum is %s directories", DISKS_MAX);
     return ConfigValueFactory.fromAnyRef(text).withOrigin(value.origin());
+  }
+
+  /** A list is text if it was quoted, or if it comes from the environment or the command line. */
+  private static Object unquote(ConfigValue value) {
+    if (!(value.unwrapped() instanceof String text) || !text.strip().startsWith("[")) {
+      return value.unwrapped();
+    }
+    try {
+      return ConfigFactory.parseString("v = " + text).getList("v").unwrapped();
+    } catch (ConfigException malformed) {
+      throw new IllegalArgumentException(
+          "expected a list of directories such as [/mnt/a, /mnt/b]", malformed);
+    }
   }
 
   private static List<Path> split(String text) {

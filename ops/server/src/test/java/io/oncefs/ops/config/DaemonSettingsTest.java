@@ -34,6 +34,9 @@ class DaemonSettingsTest {
   @ValueSource(
       strings = {
         "oncefs.chunkserver.dirs = [/a, /b, /c]",
+        "oncefs.chunkserver.dirs = \"[/a, /b, /c]\"",
+        "oncefs.chunkserver.dirs = /a /b /c",
+        "oncefs.chunkserver.dirs = [/a /b, /c]",
         "oncefs.chunkserver.dirs = \" /a, /b ,/c,\"",
         "oncefs.chunkserver { dir = /a, dirs = [/b, /c] }",
         "oncefs.chunkserver { dir = /a, dirs = [/b, /a/, /c] }"
@@ -68,6 +71,9 @@ class DaemonSettingsTest {
         "oncefs.chunkserver.dirs = [/a, /b/../a] | listed twice",
         "oncefs.chunkserver.dirs = [\"/a,b\"] | without commas",
         "oncefs.chunkserver.dirs = 3 | a list of directories",
+        "oncefs.chunkserver.dirs = \"[/a, /b\" | a list of directories",
+        "oncefs.chunkserver.dirs = \"/a:/b\" | the one directory",
+        "oncefs.chunkserver.dirs = \"~/a\" | the one directory",
         "oncefs.log.format = xml | text, json",
         "oncefs.network-threads = 0 | minimum is 1"
       })

@@ -8,10 +8,11 @@ import io.oncefs.ops.config.Quorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -111,7 +112,7 @@ public final class DeploymentHome {
   }
 
   public PidFile pid(String name) {
-    return new PidFile(runDirectory().resolve(name + PID), data(name));
+    return new PidFile(runDirectory().resolve(name + PID), data(name), log(name));
   }
 
   /** Returns the file that a command locks while it starts or stops servers. */
@@ -162,7 +163,7 @@ public final class DeploymentHome {
    * master whose directory has an unusual name is recognized only while it runs.
    */
   public List<String> started() throws IOException {
-    List<String> started = new ArrayList<>();
+    Set<String> started = new TreeSet<>();
     for (String each : serversWithRunFile(".*", PID)) {
       Path file = runDirectory().resolve(each + PID);
       if (each.matches(SERVER)
@@ -172,7 +173,14 @@ public final class DeploymentHome {
         started.add(each);
       }
     }
-    return started;
+    // A server that has lost its pid file still has its log.
+    for (String each : names(directory.resolve("log"), SERVER + "\\.log")) {
+      String name = each.substring(0, each.lastIndexOf('.'));
+      if (!started.contains(name) && pid(name).running().isPresent()) {
+        started.add(name);
+      }
+    }
+    return List.copyOf(started);
   }
 
   /** Returns the names of the servers that have a file with this suffix in {@code runDirectory}. */

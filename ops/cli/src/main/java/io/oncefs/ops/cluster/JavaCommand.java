@@ -25,7 +25,7 @@ public final class JavaCommand {
 
   private static final String POOL = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=";
 
-  private static final String MAIN = "io.oncefs.ops.cli.Main";
+  static final String MAIN = "io.oncefs.ops.cli.Main";
 
   /** Netty, and the copy of it in Ratis, would take a stack trace for every 128th buffer. */
   private static final List<String> NO_LEAK_DETECTION =

@@ -2,6 +2,7 @@ package io.oncefs.ops.cluster;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.master.tables.DurableFiles;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,15 +44,20 @@ public final class PidFile {
   private static final Pattern GATEWAY_HOME =
       Pattern.compile("-Doncefs\\.log\\.file=(.+)/log/gateway-\\d+\\.log");
 
+  private static final String LOG_ARGUMENT = "-Doncefs.log.file=";
+
   private final Path file;
   private final Path data;
+  private final Path log;
 
   /**
    * Refers to a pid file, which need not exist.
    *
    * @param data the server's data directory
+   * @param log the server's log, whose name on a command line identifies the server
    */
-  public PidFile(Path file, Path data) {
+  public PidFile(Path file, Path data, Path log) {
+    this.log = log;
     this.file = file;
     this.data = data;
   }
@@ -61,23 +68,53 @@ public final class PidFile {
     DurableFiles.write(file, line.getBytes(US_ASCII));
   }
 
+  /** Returns the server's process. It is also found if the file is missing, damaged or outdated. */
+  public Optional<ProcessHandle> running() throws IOException {
+    return recorded().or(() -> ProcessHandle.allProcesses().filter(this::isServer).findFirst());
+  }
+
+  private boolean isServer(ProcessHandle process) {
+    List<String> arguments = arguments(process);
+    return arguments.contains(JavaCommand.MAIN)
+        && arguments.stream()
+            .filter(each -> each.startsWith(LOG_ARGUMENT) && each.endsWith("/" + log.getFileName()))
+            .map(each -> Path.of(each.substring(LOG_ARGUMENT.length())))
+            .anyMatch(
+                each ->
+                    each.isAbsolute() && isSame(each.resolveSibling(""), log.resolveSibling("")));
+  }
+
+  /** Reads {@code /proc} if possible, because the JDK cuts off a long command line. */
+  private static List<String> arguments(ProcessHandle process) {
+    try {
+      Path line = PROCESSES.resolve(String.valueOf(process.pid())).resolve("cmdline");
+      return List.of(new String(Files.readAllBytes(line), UTF_8).split("\0", -1));
+    } catch (IOException unavailable) {
+      return List.of(process.info().arguments().orElse(new String[0]));
+    }
+  }
+
+  /** Whether the process has not exited yet. */
+  public static boolean isRunning(ProcessHandle process) {
+    return process.isAlive() && !isZombie(process);
+  }
+
   /**
    * Returns the recorded process if it is still running, has the recorded start time, and uses this
    * data directory.
    */
-  public Optional<ProcessHandle> running() throws IOException {
+  public Optional<ProcessHandle> recorded() throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
     Matcher recorded = LINE.matcher(Files.readString(file, ISO_8859_1));
     if (!recorded.matches()) {
-      // A crash may have truncated the file. A server that still runs holds its ports and its
-      // directory.
+      // A crash may have truncated the file.
+
       return Optional.empty();
     }
     return ProcessHandle.of(Long.parseLong(recorded.group(1)))
-        .filter(ProcessHandle::isAlive)
-        .filter(process -> !isZombie(process))
+        .filter(PidFile::isRunning)
         .filter(process -> hasStartTime(process, recorded.group(2)))
         .filter(process -> !usesOtherDirectory(process));
   }

@@ -20,7 +20,8 @@ class PidFileTest {
   @TempDir private Path directory;
 
   private PidFile file(String name) {
-    return new PidFile(directory.resolve(name), directory.resolve("data"));
+    return new PidFile(
+        directory.resolve(name), directory.resolve("data"), directory.resolve("a.log"));
   }
 
   @Test
@@ -130,5 +131,26 @@ class PidFileTest {
     home.pid("m1").write(ProcessHandle.current());
     Files.writeString(directory.resolve("run/other.pid"), ProcessHandle.current().pid() + "\n");
     assertEquals(List.of("m1"), home.started());
+  }
+
+  @Test
+  void findsAServerWhosePidFileIsEmptyOrMissing() throws Exception {
+    String name = "master-9640";
+    DeploymentHome home = new DeploymentHome(directory.resolve("home"));
+    DeploymentHome copy = new DeploymentHome(directory.resolve("copy"));
+    home.prepare();
+    Files.createFile(home.log(name));
+    DurableFiles.copyTree(home.directory(), copy.directory());
+    String log = "-Doncefs.log.file=" + home.log(name);
+    Process server = new ProcessBuilder("sh", "-c", "read line", JavaCommand.MAIN, log).start();
+    try {
+      assertEquals(List.of(name), home.started());
+      assertEquals(List.of(), copy.started());
+      Files.createFile(home.lock().resolveSibling(name + ".pid"));
+      assertEquals(server.pid(), home.pid(name).running().orElseThrow().pid());
+      assertTrue(home.pid("master-9643").running().isEmpty());
+    } finally {
+      server.destroyForcibly();
+    }
   }
 }

@@ -157,7 +157,7 @@ final class Daemons {
   }
 
   private void writePidFileOrStop(Starting starting) throws IOException {
-    if (isRunning(starting.launch().name())) {
+    if (home.pid(starting.launch().name()).recorded().isPresent()) {
       return;
     }
     try {

@@ -41,7 +41,7 @@ final class StoppingServer {
   private boolean awaitExit(boolean signalled) throws InterruptedException {
     try {
       Await.until(
-          name + " to stop", signalled ? GRACE : Duration.ZERO, () -> pidFile.running().isEmpty());
+          name + " to stop", signalled ? GRACE : Duration.ZERO, () -> !PidFile.isRunning(process));
       return true;
     } catch (Await.TimedOut timeout) {
       return false;

@@ -32,8 +32,19 @@ class StoppingServerTest {
     ProcessHandle ofAlice =
         stub(
             ProcessHandle.class,
-            Map.of("destroy", false, "destroyForcibly", false, "pid", 4711L, "info", info));
-    PidFile pidFile = new PidFile(directory.resolve("a.pid"), directory.resolve("a"));
+            Map.of(
+                "destroy",
+                false,
+                "destroyForcibly",
+                false,
+                "isAlive",
+                true,
+                "pid",
+                4711L,
+                "info",
+                info));
+    PidFile pidFile =
+        new PidFile(directory.resolve("a.pid"), directory.resolve("a"), directory.resolve("a.log"));
     pidFile.write(ProcessHandle.current());
 
     StoppingServer stopping = new StoppingServer("master-9640", ofAlice, pidFile);

@@ -86,4 +86,28 @@ class BenchOptionsTest {
     assertEquals(3, ran.exit(), ran.err());
     assertTrue(ran.err().contains("one-record-a-batch"), ran.err());
   }
+
+  @ParameterizedTest
+  @CsvSource({"--writers,0", "--records,3", "--size,1"})
+  void verifyRefusesATrialWithoutRecords(String option, String value) {
+    Path cluster = directory.resolve("cluster");
+    CommandResult ran =
+        CommandResult.run("bench", "verify", "--dir", cluster.toString(), option, value);
+    assertEquals(2, ran.exit(), ran.err());
+    assertTrue(ran.err().contains(option + " must be"), ran.err());
+    assertFalse(Files.exists(cluster), "something was started");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2,sim --seeds 0",
+    "2,sim --failures 0",
+    "3,mutants --sources ../.. none",
+    "2,mutants --sources ../.. --by none"
+  })
+  void aCheckThatWouldRunNothingFails(int exit, String line) {
+    CommandResult ran = CommandResult.run(line.split(" ", -1));
+    assertEquals(exit, ran.exit(), ran.err());
+    assertEquals("", ran.out());
+  }
 }

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a mutant, and runs the commands that should detect it in separate processes. */
 public final class MutantTrial {
@@ -37,19 +38,24 @@ public final class MutantTrial {
    *
    * @param killer the command that failed; empty if the mutant survived
    * @param finding the first failure that the command reported
+   * @param timedOut whether no command failed, and one did not finish; that proves nothing
    */
-  public record Verdict(Mutant mutant, String killer, String finding, long seconds) {
+  public record Verdict(
+      Mutant mutant, String killer, String finding, long seconds, boolean timedOut) {
     public boolean isKilled() {
       return !killer.isEmpty();
     }
 
     /** Whether the mutant was killed, or is equivalent and survived. */
     public boolean isExpected() {
-      return isKilled() != mutant.isEquivalent();
+      return !timedOut && isKilled() != mutant.isEquivalent();
     }
 
     /** Describes the result, in capitals if it is unexpected. */
     public String describe() {
+      if (timedOut) {
+        return "TIMED OUT";
+      }
       if (isKilled()) {
         return mutant.isEquivalent() ? "KILLED, but marked equivalent" : "killed";
       }
@@ -66,22 +72,29 @@ public final class MutantTrial {
       String classPath = System.getProperty("java.class.path");
       new MutantBuild(sources, classPath).build(mutant, classes);
       String mutated = classes + File.pathSeparator + classPath;
-      String finding = "";
+      boolean timedOut = false;
       for (List<String> killer : mutant.killers()) {
-        finding = run(mutated, killer, scratch.resolve("said"));
-        if (!finding.isEmpty()) {
+        String finding = run(mutated, killer, scratch.resolve("said"));
+        if (finding == null) {
+          timedOut = true;
+        } else if (!finding.isEmpty()) {
           return new Verdict(
-              mutant, String.join(" ", killer), finding, (clock.nanos() - startNanos) / SECOND);
+              mutant,
+              String.join(" ", killer),
+              finding,
+              (clock.nanos() - startNanos) / SECOND,
+              false);
         }
       }
-      return new Verdict(mutant, "", "", (clock.nanos() - startNanos) / SECOND);
+      return new Verdict(
+          mutant, "", timedOut ? "timed out" : "", (clock.nanos() - startNanos) / SECOND, timedOut);
     } finally {
       delete(scratch);
     }
   }
 
-  /** Runs a killer and returns its finding, or the empty string if it passed or timed out. */
-  private String run(String classPath, List<String> arguments, Path output)
+  /** Runs a killer and returns its finding: empty if it passed, and null if it timed out. */
+  private @Nullable String run(String classPath, List<String> arguments, Path output)
       throws IOException, InterruptedException, MutantBroken {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -95,7 +108,7 @@ public final class MutantTrial {
             .start();
     if (!killer.waitFor(budgetSeconds, TimeUnit.SECONDS)) {
       killer.destroyForcibly().waitFor();
-      return "";
+      return null;
     }
     if (killer.exitValue() != 0 && killer.exitValue() != EXIT_FAILED) {
       throw new MutantBroken(

@@ -67,8 +67,9 @@ class MutantsTest {
   void anEquivalentMutantMustSurvive() throws Exception {
     Mutant mutant = MutantFile.read(MUTANTS.resolve("fence-not-durable" + MutantFile.SUFFIX));
     assertTrue(mutant.isEquivalent());
-    assertTrue(new Verdict(mutant, "", "", 0).isExpected());
-    assertFalse(new Verdict(mutant, "sim", "seed 1", 0).isExpected());
+    assertTrue(new Verdict(mutant, "", "", 0, false).isExpected());
+    assertFalse(new Verdict(mutant, "", "", 0, true).isExpected());
+    assertFalse(new Verdict(mutant, "sim", "seed 1", 0, false).isExpected());
   }
 
   @Test

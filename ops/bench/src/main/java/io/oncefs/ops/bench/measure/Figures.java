@@ -167,6 +167,11 @@ public record Figures(
     return isLowerBetter() ? baseline / value : value / baseline;
   }
 
+  /** Whether any work completed. Without it, there are no costs per unit of work. */
+  public boolean hasCompletedWork() {
+    return Double.isFinite(cpu);
+  }
+
   /** Whether a lower value is better, as it is for time, memory and CPU use. */
   boolean isLowerBetter() {
     return List.of(MILLIS, MEBIBYTES, CORES).contains(unit);

@@ -68,6 +68,10 @@ final class Report {
 
   /** Records a measurement, and appends it to the results file immediately. */
   void add(Figures figures) throws IOException {
+    if (!figures.hasCompletedWork()) {
+      throw new IOException(
+          figures.key() + ": nothing completed during the measurement; raise --seconds");
+    }
     all.add(figures);
     if (results != null) {
       Files.writeString(

@@ -1,12 +1,16 @@
 package io.oncefs.ops.cli.bench;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.common.Limits;
 import io.oncefs.ops.bench.ExactlyOnceTrial;
 import io.oncefs.ops.bench.ExactlyOnceTrial.Round;
 import io.oncefs.ops.bench.ExactlyOnceTrial.Victim;
+import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.history.NumberedRecord;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -27,6 +31,8 @@ import picocli.CommandLine.Option;
             + " another chunkserver. Exits with 0 only if every record is stored once and in"
             + " order.")
 final class VerifyCommand implements Callable<Integer> {
+  private static final int WRITERS_MAX = 10_000;
+
   @Mixin private OutputOptions options = new OutputOptions();
 
   @Option(
@@ -67,6 +73,12 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    RangeCheck.check("--writers", writers, 1, WRITERS_MAX);
+    RangeCheck.check("--records", records, writers, Integer.MAX_VALUE);
+    RangeCheck.check("--size", size, NumberedRecord.SIZE_MIN, Limits.RECORD_BYTES_MAX);
+    if (victims.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "--kill takes at least one server");
+    }
     options.say("starting 3 masters and 3 chunkservers in " + directory);
     List<Round> rounds;
     try (ProcessCluster cluster = ProcessCluster.start(directory, 3, 3);

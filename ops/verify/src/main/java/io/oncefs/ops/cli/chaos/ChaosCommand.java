@@ -11,6 +11,7 @@ import io.oncefs.ops.chaos.testbed.Testbed;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.config.Quorum;
@@ -109,6 +110,7 @@ public final class ChaosCommand implements Callable<Integer> {
       options.output().print(grid);
       return ExitCode.OK.number();
     }
+    RangeCheck.check("--times", times, 1, Integer.MAX_VALUE);
     ChaosPlan plan = plan();
     RealHost host = new RealHost(new HaltOnFault());
     Files.createDirectories(plan.work());

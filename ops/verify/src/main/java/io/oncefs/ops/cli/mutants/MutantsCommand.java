@@ -4,6 +4,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.mutants.Mutant;
 import io.oncefs.ops.mutants.MutantBroken;
 import io.oncefs.ops.mutants.MutantFile;
@@ -56,6 +57,7 @@ public final class MutantsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, CommandFailure {
+    RangeCheck.check("--budget", budgetSeconds, 1, Integer.MAX_VALUE);
     Path root = sources.root();
     MutantTrial trial =
         new MutantTrial(root, new RealHost(new HaltOnFault()).clock(), budgetSeconds);
@@ -63,6 +65,11 @@ public final class MutantsCommand implements Callable<Integer> {
     int unexpected = 0;
     try {
       List<Mutant> mutants = MutantFile.readAll(root.resolve("ops").resolve("mutants"));
+      for (String name : names) {
+        if (mutants.stream().noneMatch(each -> each.name().equals(name))) {
+          throw new CommandFailure(ExitCode.NOT_FOUND, "there is no mutant " + name);
+        }
+      }
       for (Mutant each : mutants) {
         boolean chosen = names.isEmpty() || names.contains(each.name());
         Mutant filtered = by == null ? each : each.withKillersOf(by);
@@ -75,7 +82,7 @@ public final class MutantsCommand implements Callable<Integer> {
               each.name(),
               each.description(),
               verdict.isKilled() ? verdict.killer() : null,
-              each.isEquivalent() && !verdict.isKilled()
+              each.isEquivalent() && verdict.isExpected()
                   ? "equivalent: " + String.join(" ", each.equivalent())
                   : verdict.finding(),
               verdict.seconds());
@@ -83,6 +90,9 @@ public final class MutantsCommand implements Callable<Integer> {
       }
     } catch (MutantBroken broken) {
       throw new CommandFailure(ExitCode.FAILED, String.valueOf(broken.getMessage()), null, broken);
+    }
+    if (grid.rows().isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "no selected mutant has a command " + by);
     }
     options.output().print(grid);
     return (unexpected == 0 ? ExitCode.OK : ExitCode.FAILED).number();

@@ -1,8 +1,10 @@
 package io.oncefs.ops.cli.sim;
 
+import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.ops.sim.Campaign;
 import io.oncefs.ops.sim.SimulationPlan;
@@ -111,7 +113,11 @@ public final class SimCommand implements Callable<Integer> {
   private boolean log;
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws InterruptedException, CommandFailure {
+    RangeCheck.check("--seeds", seeds, 1, Long.MAX_VALUE);
+    RangeCheck.check("--operations", operations, 1, Integer.MAX_VALUE);
+    RangeCheck.check("--failures", failures, 1, Long.MAX_VALUE);
+    RangeCheck.check("--threads", threads, 1, Integer.MAX_VALUE);
     if (log) {
       DaemonLogging.show();
     } else {

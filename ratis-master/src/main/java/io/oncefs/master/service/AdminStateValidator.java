@@ -44,7 +44,8 @@ final class AdminStateValidator {
       case MAINTENANCE ->
           request.forMillis() > 0 && request.forMillis() <= MAINTENANCE_MILLIS_MAX
               ? null
-              : new Failed(Code.INVALID, "maintenance can last at most 30 days");
+              : new Failed(
+                  Code.INVALID, "maintenance must last more than 0 ms and at most 30 days");
       case LEFT -> new Failed(Code.INVALID, "only the leader can mark a server as decommissioned");
       case FORGOTTEN -> isForgotten(request.store()) ? null : refusalToForget(request.store());
     };

@@ -1,5 +1,6 @@
 package io.oncefs.common.config;
 
+import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -7,6 +8,8 @@ import java.util.regex.Pattern;
 /** Respells the unit of a duration or size as HOCON requires, so that units ignore case. */
 final class Units {
   private static final Pattern QUANTITY = Pattern.compile("(.*?)[\\s\\h]*(\\p{L}+)");
+
+  private static final BigDecimal DAYS_PER_WEEK = BigDecimal.valueOf(7);
 
   private Units() {}
 
@@ -20,6 +23,9 @@ final class Units {
       return text.strip();
     }
     String unit = parts.group(2).toLowerCase(Locale.ROOT);
+    if (unit.matches("w|weeks?") && parts.group(1).matches("\\d{1,9}(\\.\\d{1,9})?")) {
+      return new BigDecimal(parts.group(1)).multiply(DAYS_PER_WEEK).toPlainString() + "d";
+    }
     return parts.group(1)
         + switch (unit) {
           case "msec", "msecs" -> "ms";

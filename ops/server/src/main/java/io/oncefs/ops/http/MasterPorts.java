@@ -1,6 +1,7 @@
 package io.oncefs.ops.http;
 
 import io.oncefs.common.HostPort;
+import java.util.List;
 
 /**
  * A master uses three consecutive ports: gRPC, Raft and admin HTTP. One of its addresses therefore
@@ -23,6 +24,11 @@ public final class MasterPorts {
   /** Returns the admin HTTP address for a gRPC address. */
   public static String http(String grpc) {
     return HostPort.parse(grpc).requireRoomFor(COUNT).above(HTTP).toString();
+  }
+
+  /** Returns the three addresses of the master with this gRPC address. */
+  public static List<String> all(String grpc) {
+    return List.of(grpc, raft(grpc), http(grpc));
   }
 
   /** Returns the admin HTTP address for a Raft address. */

@@ -41,7 +41,8 @@ public final class BalanceCommand {
     } catch (ChunkInspector.Failed failed) {
       throw ServerCommand.failure(failed);
     }
-    options.say(enabled ? "balancing is enabled" : "balancing is disabled");
+    options.confirm(
+        enabled ? "balancing is enabled" : "balancing is disabled", Map.of("balancing", enabled));
     return ExitCode.OK.number();
   }
 

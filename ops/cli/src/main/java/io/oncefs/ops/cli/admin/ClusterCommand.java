@@ -6,6 +6,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.Await;
 import java.time.Duration;
@@ -71,6 +72,7 @@ public final class ClusterCommand {
       @Option(
               names = "--timeout",
               paramLabel = "SECONDS",
+              converter = Quantities.Seconds.class,
               defaultValue = "60",
               description = "How long --exit-when-healthy waits. Default: ${DEFAULT-VALUE}.")
           int seconds)

@@ -61,7 +61,8 @@ public final class FeatureLevelCommand {
     } catch (ChunkInspector.Failed failed) {
       throw explain(failed.failure(), failed);
     }
-    options.say("the cluster is at feature level " + FeatureLevel.LATEST.number());
+    int level = FeatureLevel.LATEST.number();
+    options.confirm("the cluster is at feature level " + level, Map.of("featureLevel", level));
     return ExitCode.OK.number();
   }
 

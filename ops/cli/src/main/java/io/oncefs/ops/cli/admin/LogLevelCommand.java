@@ -3,13 +3,16 @@ package io.oncefs.ops.cli.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.common.HostPort;
+import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
+import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.Route;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -34,7 +37,9 @@ public final class LogLevelCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "HOST:PORT",
-      description = "The server's admin HTTP address, two ports above its gRPC port.")
+      description =
+          "The server's admin HTTP address, two ports above its gRPC port. For a configured master,"
+              + " any of its addresses.")
   private String server = "";
 
   @Parameters(
@@ -53,11 +58,18 @@ public final class LogLevelCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
-    String address = HostPort.parse(server).toString();
+    String typed = HostPort.parse(server).toString();
     if (logger != null && level == null) {
       throw new CommandFailure(ExitCode.USAGE, "give a level after the logger, such as debug");
     }
-    String token = configuration.load(Section.SHARED).adminToken();
+    Settings settings = configuration.load(Section.SHARED);
+    String token = settings.adminToken();
+    String address =
+        new Masters(settings.masters())
+            .withAddress(typed)
+            .map(MasterList::withPort)
+            .map(MasterPorts::http)
+            .orElse(typed);
     try {
       AdminClient admin = new AdminClient();
       AdminClient.Reply reply =

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Asks every master of a cluster for the same page. */
@@ -35,6 +36,30 @@ public final class Masters {
 
   public List<String> addresses() {
     return addresses;
+  }
+
+  /** Returns the gRPC address of the master that has this gRPC, Raft or admin HTTP address. */
+  public Optional<String> withAddress(String address) {
+    return addresses.stream()
+        .filter(
+            each ->
+                each.equals(address)
+                    || MasterPorts.all(MasterList.withPort(each)).contains(address))
+        .findFirst();
+  }
+
+  /**
+   * Returns the gRPC address of the master with this address, or of the running one with this id.
+   */
+  public Optional<String> named(String name) throws CommandFailure, InterruptedException {
+    Optional<String> found = withAddress(name);
+    if (found.isPresent() || name.contains(":")) {
+      return found;
+    }
+    return fetch("/raft/status").entrySet().stream()
+        .filter(each -> each.getValue().at("/node/id").asText().equals(name))
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   /**
@@ -88,7 +113,7 @@ public final class Masters {
    * Returns the chunkservers as the leader sees them, or as another master does if there is no
    * leader.
    */
-  JsonNode servers() throws CommandFailure, InterruptedException {
+  public JsonNode servers() throws CommandFailure, InterruptedException {
     Map<String, JsonNode> roles = fetch("/raft/status");
     Map<String, JsonNode> replies = fetch("/v1/servers");
     return replies.entrySet().stream()

@@ -86,14 +86,12 @@ public final class QuorumChanges {
         cause);
   }
 
-  /** Returns the id of a voter, given its id or the host:port of its gRPC or Raft service. */
+  /** Returns the id of a voter, given its id or one of its three addresses. */
   public String voter(String idOrAddress) throws CommandFailure, InterruptedException {
     JsonNode leader = leader();
-    String raft = idOrAddress.contains(":") ? MasterPorts.raft(idOrAddress) : idOrAddress;
     for (Map.Entry<String, String> each : voters(leader).entrySet()) {
       if (each.getKey().equals(idOrAddress)
-          || each.getValue().equals(raft)
-          || each.getValue().equals(idOrAddress)) {
+          || MasterPorts.all(MasterPorts.grpcOfRaft(each.getValue())).contains(idOrAddress)) {
         return each.getKey();
       }
     }

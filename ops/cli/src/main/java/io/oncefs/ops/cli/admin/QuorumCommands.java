@@ -10,6 +10,7 @@ import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.text.Counted;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -62,20 +63,31 @@ abstract class QuorumCommands {
       @Parameters(
               paramLabel = "HOST:PORT",
               arity = "0..*",
-              description = "The masters. Default: all that answer.")
+              description = "The masters, by address or node id. Default: all that answer.")
           @Nullable List<String> selected)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
     Map<String, JsonNode> statuses = masters.fetch("/raft/status");
     QuorumChanges changes = changes(cluster);
     Grid grid = Grid.of("master", "id", "index");
-    for (String each :
+    List<String> behind = new ArrayList<>();
+    for (String name :
         selected == null || selected.isEmpty() ? List.copyOf(statuses.keySet()) : selected) {
-      JsonNode status = statuses.get(each);
-      grid.row(
-          each, status == null ? null : status.at("/node/id").asText(), changes.snapshot(each));
+      String master = masters.named(name).orElse(name);
+      JsonNode status = statuses.get(master);
+      long index = changes.snapshot(master);
+      grid.row(master, status == null ? null : status.at("/node/id").asText(), index);
+      if (index < 0) {
+        behind.add(master);
+      }
     }
     options.output().print(grid);
+    if (!behind.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.UNAVAILABLE,
+          String.join(", ", behind) + " cannot take a snapshot before catching up with the log",
+          "oncefs raft status");
+    }
     return ExitCode.OK.number();
   }
 
@@ -119,8 +131,9 @@ abstract class QuorumCommands {
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
       @Parameters(paramLabel = "HOST:PORT", description = "The master's gRPC address.")
-          String master)
+          String address)
       throws CommandFailure, InterruptedException {
+    String master = new Masters(cluster.masters()).withAddress(address).orElse(address);
     QuorumChanges changes = changes(cluster);
     JsonNode leader = changes.leader();
     JsonNode joiner = status(master);

@@ -8,6 +8,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.text.Counted;
@@ -32,6 +33,9 @@ public final class ServerCommand {
   /** Thirty days, the longest maintenance that the masters accept. */
   private static final int MINUTES_MAX = 43_200;
 
+  private static final String STORE =
+      "The store's id or its first digits, or its address, as shown by server ls.";
+
   @Command(
       name = "decommission",
       aliases = "drain",
@@ -44,8 +48,7 @@ public final class ServerCommand {
   int decommission(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "STORE", description = "The store id, as shown by server ls.")
-          String store,
+      @Parameters(paramLabel = "STORE", description = STORE) String store,
       @Option(names = "--all-disks", description = "Apply to all disks of the store's chunkserver.")
           boolean all,
       @Option(
@@ -53,14 +56,14 @@ public final class ServerCommand {
               description = "Cancel decommissioning and return the chunkserver to service.")
           boolean undo)
       throws CommandFailure, InterruptedException {
-    for (String each : stores(cluster, store, all)) {
-      setAdminState(
-          cluster, each, undo ? AdminState.IN_SERVICE : AdminState.LEAVING, Duration.ZERO);
-    }
-    options.say(
+    Set<String> stores = stores(cluster, store, all);
+    AdminState duty = undo ? AdminState.IN_SERVICE : AdminState.LEAVING;
+    setAdminState(cluster, stores, duty, Duration.ZERO);
+    options.confirm(
         undo
             ? "the chunkserver is back in service"
-            : "decommissioning has started; see oncefs server ls");
+            : "decommissioning has started; see oncefs server ls",
+        result(stores, duty));
     return ExitCode.OK.number();
   }
 
@@ -74,31 +77,32 @@ public final class ServerCommand {
   int maintenance(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "STORE", description = "The store id, as shown by server ls.")
-          String store,
+      @Parameters(paramLabel = "STORE", description = STORE) String store,
       @Option(
               names = "--minutes",
               defaultValue = "30",
               paramLabel = "N",
+              converter = Quantities.Minutes.class,
               description =
-                  "Minutes until maintenance ends automatically. Default: ${DEFAULT-VALUE}.")
+                  "Minutes until maintenance ends automatically, or a duration such as 2h. Default:"
+                      + " ${DEFAULT-VALUE}.")
           int minutes,
       @Option(names = "--all-disks", description = "Apply to all disks of the store's chunkserver.")
           boolean all,
       @Option(names = "--end", description = "End maintenance now.") boolean end)
       throws CommandFailure, InterruptedException {
     RangeCheck.check("--minutes", minutes, 1, MINUTES_MAX);
-    for (String each : stores(cluster, store, all)) {
-      setAdminState(
-          cluster,
-          each,
-          end ? AdminState.IN_SERVICE : AdminState.MAINTENANCE,
-          Duration.ofMinutes(minutes));
+    Set<String> stores = stores(cluster, store, all);
+    if (end) {
+      leaveOutDecommissioned(cluster, stores);
     }
-    options.say(
+    AdminState duty = end ? AdminState.IN_SERVICE : AdminState.MAINTENANCE;
+    setAdminState(cluster, stores, duty, Duration.ofMinutes(minutes));
+    options.confirm(
         end
             ? "the chunkserver is back in service"
-            : "stop it once `oncefs server ls` shows that this is safe");
+            : "stop it once `oncefs server ls` shows that this is safe",
+        result(stores, duty));
     return ExitCode.OK.number();
   }
 
@@ -112,8 +116,7 @@ public final class ServerCommand {
   int forget(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "STORE", description = "The store id, as shown by server ls.")
-          String store,
+      @Parameters(paramLabel = "STORE", description = STORE) String store,
       @Option(names = "--yes", description = "Confirm the removal.") boolean yes)
       throws CommandFailure, InterruptedException {
     if (!yes) {
@@ -122,19 +125,44 @@ public final class ServerCommand {
           "this would discard the replicas on " + store + ", and that chunkserver could not rejoin",
           "oncefs server forget --yes " + store);
     }
-    setAdminState(cluster, store, AdminState.FORGOTTEN, Duration.ZERO);
-    options.say("the chunkserver is forgotten; see oncefs cluster health");
+    Set<String> stores = stores(cluster, store, false);
+    setAdminState(cluster, stores, AdminState.FORGOTTEN, Duration.ZERO);
+    options.confirm(
+        "the chunkserver is forgotten; see oncefs cluster health",
+        result(stores, AdminState.FORGOTTEN));
     return ExitCode.OK.number();
   }
 
-  /** Returns the store, and if asked for, the other disks of its chunkserver. */
-  private static Set<String> stores(ClusterOptions cluster, String store, boolean all)
+  private static Map<String, Object> result(Set<String> stores, AdminState duty) {
+    return Map.of("stores", stores, "duty", duty.name());
+  }
+
+  /** Keeps the end of a maintenance from cancelling a decommission. */
+  private static void leaveOutDecommissioned(ClusterOptions cluster, Set<String> stores)
       throws CommandFailure, InterruptedException {
+    String first = stores.iterator().next();
+    for (JsonNode each : new Masters(cluster.masters()).servers()) {
+      if (List.of("LEAVING", "LEFT").contains(each.path("duty").asText())) {
+        stores.remove(each.path("store").asText());
+      }
+    }
+    if (stores.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          first + " is being decommissioned, and is not in maintenance",
+          "oncefs server decommission --undo " + first);
+    }
+  }
+
+  /** Returns the store, and if asked for, the other disks of its chunkserver. */
+  private static Set<String> stores(ClusterOptions cluster, String name, boolean all)
+      throws CommandFailure, InterruptedException {
+    String store = StoreNames.resolve(cluster, name).toString();
     Set<String> stores = new LinkedHashSet<>(List.of(store));
     if (all) {
       JsonNode servers = new Masters(cluster.masters()).servers();
       for (JsonNode each : servers) {
-        if (each.path("store").asText().equalsIgnoreCase(store)) {
+        if (each.path("store").asText().equals(store)) {
           siblings(each, servers).forEach(other -> stores.add(other.path("store").asText()));
         }
       }
@@ -156,17 +184,12 @@ public final class ServerCommand {
   }
 
   private static void setAdminState(
-      ClusterOptions cluster, String store, AdminState duty, Duration duration)
+      ClusterOptions cluster, Set<String> stores, AdminState duty, Duration duration)
       throws CommandFailure, InterruptedException {
-    StoreId id;
-    try {
-      id = StoreId.parse(store);
-    } catch (IllegalArgumentException malformed) {
-      throw new CommandFailure(
-          ExitCode.USAGE, store + " is not a store id", "oncefs server ls", malformed);
-    }
     try (ChunkInspector inspector = cluster.inspector()) {
-      inspector.setAdminState(id, duty, duration);
+      for (String each : stores) {
+        inspector.setAdminState(StoreId.parse(each), duty, duration);
+      }
     } catch (ChunkInspector.Failed failed) {
       throw failure(failed);
     }

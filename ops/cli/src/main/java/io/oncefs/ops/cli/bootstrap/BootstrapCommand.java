@@ -7,6 +7,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
@@ -81,6 +82,7 @@ public final class BootstrapCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "600",
       description = "How long to wait for the other hosts. Default: ${DEFAULT-VALUE}.")
   private int seconds;

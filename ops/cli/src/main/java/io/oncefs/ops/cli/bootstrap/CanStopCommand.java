@@ -3,13 +3,17 @@ package io.oncefs.ops.cli.bootstrap;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.admin.QuorumChanges;
+import io.oncefs.ops.cli.admin.StoreNames;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.ops.http.Route;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,12 +37,14 @@ public final class CanStopCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "HOST:PORT",
-      description = "The server's address, as in oncefs.masters or `oncefs server ls`.")
-  private String address = "";
+      description =
+          "An address or the id of the server, as in `oncefs raft status` or `oncefs server ls`.")
+  private String server = "";
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "600",
       description = "How long to wait. Default: ${DEFAULT-VALUE}.")
   private int seconds;
@@ -49,23 +55,30 @@ public final class CanStopCommand implements Callable<Integer> {
     Masters masters = new Masters(cluster.masters());
     StopWait gate =
         new StopWait(masters, new QuorumChanges(masters, cluster.adminToken()), options::say);
-    if (masters.addresses().contains(address)) {
+    Optional<String> master = masters.named(server);
+    String address = master.isPresent() ? master.get() : chunkserver(masters);
+    if (master.isPresent()) {
       gate.awaitMaster(address, Duration.ofSeconds(seconds));
-    } else if (isChunkserver(masters)) {
-      gate.awaitChunkserver(address, address, Duration.ofSeconds(seconds));
     } else {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
-          "no master or chunkserver has the address " + address,
-          "oncefs server ls");
+      gate.awaitChunkserver(address, address, Duration.ofSeconds(seconds));
     }
-    options.say("the cluster can do without " + address);
+    options.confirm("the cluster can do without " + address, Map.of("address", address));
     return ExitCode.OK.number();
   }
 
-  private boolean isChunkserver(Masters masters) throws CommandFailure, InterruptedException {
-    return masters.fetch(Route.SERVERS.path()).values().stream()
-        .flatMap(JsonNode::valueStream)
-        .anyMatch(each -> each.path("address").asText().equals(address));
+  /** Returns the address of a disk of the chunkserver. The conditions cover all of its disks. */
+  private String chunkserver(Masters masters) throws CommandFailure, InterruptedException {
+    List<JsonNode> stores = StoreNames.matches(masters.servers(), server);
+    if (stores.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "no master or chunkserver has the address or id " + server,
+          "oncefs server ls");
+    }
+    if (!server.contains(":") && stores.size() > 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE, server + " matches several stores", "oncefs server ls");
+    }
+    return stores.get(0).path("address").asText();
   }
 }

@@ -12,6 +12,7 @@ import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.admin.QuorumChanges;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.NumericIds;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.ShellQuote;
@@ -165,6 +166,7 @@ public final class MetadataCommand {
           @Nullable Path from,
       @Option(
               names = "--beyond-chunk",
+              converter = NumericIds.OfChunk.class,
               paramLabel = "NUMBER",
               description =
                   "Give new chunks higher ids than NUMBER. Use the id that a refused chunkserver"

@@ -76,6 +76,15 @@ public final class RollingRestartCommand implements Callable<Integer> {
       wanted.removeAll(decommissioned);
     }
     requireNoneDown(down, wanted);
+    for (String each : selected) {
+      if (!localServers(home, quorum).contains(each) && !home.gateways().contains(each)) {
+        throw new CommandFailure(
+            ExitCode.NOT_FOUND,
+            "nothing was restarted: "
+                + each
+                + " is neither a chunkserver, a gateway nor one of oncefs.masters");
+      }
+    }
     String token = ConfigOptions.of(home.configuration(), Section.SHARED).adminToken();
     QuorumChanges changes = new QuorumChanges(masters, token);
     StopWait gate = new StopWait(masters, changes, options::say);

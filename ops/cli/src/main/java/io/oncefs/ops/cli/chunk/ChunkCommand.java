@@ -7,6 +7,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.GridPrinter;
+import io.oncefs.ops.cli.command.NumericIds;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.file.ClusterOptions;
@@ -114,7 +115,10 @@ public final class ChunkCommand {
   int inspect(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "CHUNK", description = "The chunk id, as shown by chunk ls.")
+      @Parameters(
+              paramLabel = "CHUNK",
+              converter = NumericIds.OfChunk.class,
+              description = "The chunk id, as shown by chunk ls.")
           long number)
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "state", "lsn", "length", "digest", "committed");
@@ -151,7 +155,10 @@ public final class ChunkCommand {
   int verify(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "CHUNK", description = "The chunk id, as shown by chunk ls.")
+      @Parameters(
+              paramLabel = "CHUNK",
+              converter = NumericIds.OfChunk.class,
+              description = "The chunk id, as shown by chunk ls.")
           long number)
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "finding", "detail");

@@ -6,6 +6,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.ChunkInspector;
@@ -41,6 +42,7 @@ public final class FsckCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "120",
       description = "How long to wait for repairs. Default: ${DEFAULT-VALUE}.")
   private int seconds = 120;

@@ -1,6 +1,8 @@
 package io.oncefs.ops.cli.command;
 
 import io.oncefs.ops.cli.command.Output.Format;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -27,6 +29,14 @@ public final class OutputOptions {
 
   public boolean wantsJson() {
     return format == Format.json;
+  }
+
+  /** Reports a change as a message, and also as a result if a program reads the output. */
+  public void confirm(String message, Map<String, ?> fields) {
+    say(message);
+    if (format != Format.table) {
+      output().print(new TreeMap<String, Object>(fields));
+    }
   }
 
   /** Prints a message for the user on standard error. It is never part of the result. */

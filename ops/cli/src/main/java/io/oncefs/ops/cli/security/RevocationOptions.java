@@ -17,7 +17,8 @@ final class RevocationOptions {
   @Option(
       names = "--issuer",
       paramLabel = "NAME",
-      description = "Revoke all that a certificate with this name has issued.")
+      description =
+          "Revoke all that a certificate with this name has issued. NAME also matches NAME@HOST.")
   private @Nullable String issuer;
 
   @Option(names = "--unknown-issuer", description = "Revoke all whose issuer was not recorded.")
@@ -58,7 +59,7 @@ final class RevocationOptions {
     int unknownLeft = 0;
     for (T each : entries) {
       String by = issuerOf.apply(each);
-      if (all || by.equals(issuer) || (unknownIssuer && by.isEmpty())) {
+      if (all || isSelectedIssuer(by) || (unknownIssuer && by.isEmpty())) {
         try {
           revoker.revoke(idOf.apply(each));
           revoked.row(idOf.apply(each));
@@ -72,9 +73,24 @@ final class RevocationOptions {
     }
     options.output().print(revoked);
     options.say("revoked " + count + " of " + entries.size());
+    if (issuer != null && count == 0) {
+      List<String> issuers =
+          entries.stream()
+              .map(issuerOf)
+              .filter(each -> !each.isEmpty())
+              .distinct()
+              .sorted()
+              .toList();
+      options.say("warning: none was issued by " + issuer + "; the issuers are " + issuers);
+    }
     if (unknownLeft > 0) {
       options.say(
           "left " + unknownLeft + " whose issuer was not recorded; --unknown-issuer revokes them");
     }
+  }
+
+  /** The administrator's certificate of each host is named {@code admin@HOST}. */
+  private boolean isSelectedIssuer(String name) {
+    return issuer != null && (name.equals(issuer) || name.startsWith(issuer + "@"));
   }
 }

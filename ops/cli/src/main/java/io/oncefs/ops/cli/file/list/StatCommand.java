@@ -7,6 +7,7 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.NumericIds;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.SizeOptions;
@@ -26,10 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code stat}: shows the metadata of files and directories. */
-@Command(
-    name = "stat",
-    mixinStandardHelpOptions = true,
-    description = "Shows the metadata of files and directories.")
+@Command(name = "stat", description = "Shows the metadata of files and directories.")
 public final class StatCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
@@ -38,6 +36,7 @@ public final class StatCommand implements Callable<Integer> {
   @Option(
       names = "--id",
       paramLabel = "ID",
+      converter = NumericIds.OfFile.class,
       description = "Show the file with this id, wherever it is.")
   private @Nullable Long id;
 

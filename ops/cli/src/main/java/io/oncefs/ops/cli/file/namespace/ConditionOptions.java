@@ -5,6 +5,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.NumericIds;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -16,6 +17,7 @@ final class ConditionOptions {
   @Option(
       names = "--if-id",
       paramLabel = "ID",
+      converter = NumericIds.OfFile.class,
       description = "Exit with 5 unless the file that is removed or replaced has this id.")
   private @Nullable Long id;
 

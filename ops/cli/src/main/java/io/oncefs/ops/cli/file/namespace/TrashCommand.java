@@ -10,6 +10,7 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.text.Counted;
+import java.util.Map;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,11 +50,12 @@ public final class TrashCommand {
         requireNothingToRemove(fs, path);
       }
       long removed = yes ? fs.emptyTrash(path) : 0;
-      options.say(
+      options.confirm(
           removed == 0
               ? "the trash holds nothing that was deleted at or below " + path
               : Counted.of(removed, "deletion")
-                  + " permanently removed; the space will be freed soon");
+                  + " permanently removed; the space will be freed soon",
+          Map.of("removed", removed));
     }
     return ExitCode.OK.number();
   }

@@ -10,6 +10,7 @@ import io.oncefs.ops.cli.command.GridPrinter;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +57,7 @@ public final class UndeleteCommand implements Callable<Integer> {
   private int restore() throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       FileInfo restored = fs.undelete(path, to.isEmpty() ? path : to);
-      options.say("restored " + restored.path());
+      options.confirm("restored " + restored.path(), Map.of("path", restored.path()));
     }
     return ExitCode.OK.number();
   }

@@ -4,6 +4,7 @@ import io.oncefs.ops.cli.command.ErrorReport;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.StandardOutput;
 import java.util.List;
+import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
@@ -21,6 +22,9 @@ import picocli.CommandLine.RunLast;
     versionProvider = Version.class)
 public final class Main {
   private static final char REPLACEMENT = '\uFFFD';
+
+  /** In the shell, these commands have an option {@code -h} that concerns symbolic links. */
+  private static final Set<String> H_IS_FOR_LINKS = Set.of("chmod", "chown", "test", "touch");
 
   private Main() {}
 
@@ -56,7 +60,7 @@ public final class Main {
    * Rejects arguments that are not valid UTF-8. Java decodes every invalid byte as U+FFFD, so two
    * different file names could become the same.
    */
-  private static int runIfValidUtf8(ParseResult parsed) {
+  private static void requireValidUtf8(ParseResult parsed) {
     for (String each : parsed.originalArgs()) {
       if (each.indexOf(REPLACEMENT) >= 0) {
         throw new ParameterException(
@@ -64,6 +68,25 @@ public final class Main {
             "an argument is not valid UTF-8 where U+FFFD is shown: '" + each + "'");
       }
     }
+  }
+
+  /** Keeps {@code chown -h alice /f} from printing the help and exiting with 0. */
+  private static void refuseLinkOption(ParseResult parsed) {
+    ParseResult command = parsed.subcommand();
+    if (command != null
+        && H_IS_FOR_LINKS.contains(command.commandSpec().name())
+        && command.isUsageHelpRequested()
+        && !command.matchedPositionals().isEmpty()
+        && !parsed.originalArgs().contains("--help")) {
+      throw new ParameterException(
+          command.commandSpec().commandLine(),
+          "-h is not supported with operands, because OnceFS has no symbolic links");
+    }
+  }
+
+  private static int validateAndRun(ParseResult parsed) {
+    requireValidUtf8(parsed);
+    refuseLinkOption(parsed);
     return new RunLast().execute(parsed);
   }
 
@@ -76,7 +99,7 @@ public final class Main {
     HelpLayout.apply(line);
     return line.setExecutionExceptionHandler(errors)
         .setParameterExceptionHandler(errors)
-        .setExecutionStrategy(Main::runIfValidUtf8)
+        .setExecutionStrategy(Main::validateAndRun)
         // The name of a file or a writer may start with @.
         .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true);

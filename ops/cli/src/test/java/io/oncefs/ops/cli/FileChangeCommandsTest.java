@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.Retention;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,7 +63,9 @@ class FileChangeCommandsTest {
     assertEquals(6, json("du /trim").at("/0/bytes").asInt());
     assertEquals(
         json("checksum /trim-rest").at("/0/sha256"), json("checksum /trim/f").at("/0/sha256"));
-    exits(0, "get -r /trim " + directory);
+    assertTrue(exits(0, "get -r /trim " + directory).err().contains("begins at offset 4"));
+    assertTrue(exits(0, "get /trim/f " + directory).err().contains("begins at offset 4"));
+    assertEquals("", exits(0, "get /trim-rest " + directory).err());
     assertEquals(1, json("get -r /trim " + directory).get("unchanged").asInt());
     assertEquals("456789", Files.readString(directory.resolve("trim/f")));
     assertTrue(exits(0, "chunk ls /trim/f -o plain").out().contains("\t4\t6\tSEALED"));
@@ -208,5 +212,19 @@ class FileChangeCommandsTest {
     exits(5, "rm -f /if/old --if-id " + old);
     exits(0, "rm /if/old --if-length 5");
     assertEquals(List.of(), fs.list("/if"));
+  }
+
+  @Test
+  void aDroppedRetentionLimitIsReportedWithTheCommandThatBringsItBack() throws IOException {
+    fs.create("/limits/f");
+    assertEquals("", exits(0, "retention set /limits --max-age 1w").err());
+    String warning = exits(0, "retention set /limits --max-size 1gb").err();
+    assertTrue(warning.contains("retention set --merge /limits --max-age 7d"), warning);
+    assertEquals("", exits(0, "retention set --merge /limits --max-age 7d").err());
+    assertEquals(
+        new Retention(Duration.ofDays(7), 1_000_000_000),
+        fs.retention("/limits").orElseThrow().retention());
+    assertTrue(
+        exits(0, "retention clear /limits/f").err().contains("retention of /limits applies"));
   }
 }

@@ -233,4 +233,77 @@ class ShellCommandsTest {
     cluster.exits(0, "put", "--writer", "w", big, "/settings/4");
     assertEquals(220_000, fs.length("/settings/4"));
   }
+
+  @Test
+  void findRefusesABadExpressionBeforeItPrints() {
+    for (String bad :
+        List.of(
+            "!",
+            "( -type f",
+            "-type f )",
+            "( )",
+            "-o -type f",
+            "-type f -or",
+            "-name a.log B.txt",
+            "-delete",
+            "-mount",
+            "-atime 1",
+            "-exec rm {} ;",
+            "-perm u+w",
+            "-name [[:none:]]",
+            "! ".repeat(600) + "-empty")) {
+      assertEquals("", cluster.exits(2, ("find /t " + bad).split(" ", -1)).out(), bad);
+    }
+  }
+
+  @Test
+  void findTellsItsOperatorFromTheOutputFormat() throws IOException {
+    String line = "find /t -name a.log -o -name B.txt -o json";
+    assertEquals(
+        List.of("/t/B.txt", "/t/a.log"),
+        cluster.exits(0, line.split(" ", -1)).json().findValuesAsText("path"));
+    assertEquals(List.of("/t/B.txt"), find("/t -type f ! -name *.log -oplain"));
+    assertEquals(List.of(), find("/t -name -o"));
+    assertEquals(List.of("/t/a.log"), find("--name=a.log /t"));
+  }
+
+  @Test
+  void findWarnsWhereItKeepsAMeaningOfItsOwn() {
+    CommandResult size = cluster.exits(0, "find", "/t", "-size", "1536");
+    assertEquals("/t/a.log\n", size.out());
+    assertTrue(size.err().contains("--round-up"), size.err());
+    assertEquals(List.of("/t/a.log"), find("/t -size 3 --round-up"));
+    CommandResult early = cluster.exits(0, "find", "/t", "-print0", "-name", "a.log");
+    assertEquals("/t/a.log\0", early.out());
+    assertTrue(early.err().contains("write it last"), early.err());
+  }
+
+  @Test
+  void aShortOptionOfCoreutilsNeverPrintsTheHelp() {
+    assertTrue(cluster.exits(0, "du", "-sh", "/t").out().contains("1.5K"));
+    assertTrue(cluster.exits(0, "ls", "-lah", "/t").out().contains("1.5K"));
+    assertTrue(CommandResult.run("ls", "--help").out().contains("--human-readable"));
+    assertTrue(CommandResult.run("chown", "-h").out().contains("--recursive"));
+    for (String line : List.of("chown -h ann /t", "test -h /t", "touch -h /t")) {
+      assertEquals("", cluster.exits(2, line.split(" ", -1)).out(), line);
+    }
+    assertEquals(2, CommandResult.run("mkdir", "-m", "700", "/t/private").exit());
+  }
+
+  @Test
+  void plainListingsKeepTheNumbersOfTheirColumns() {
+    String[] cells = cluster.exits(0, "ls", "-l", "/t/a.log", "-o", "plain").out().split("\t", -1);
+    assertEquals(List.of("1536", "/t/a.log", "0644"), List.of(cells[1], cells[9], cells[10]));
+  }
+
+  @Test
+  void commandsContinueAfterAPathThatFails() throws IOException {
+    cluster.exits(2, "mkdir", "/t/a.log/d", "/next/d");
+    cluster.exits(2, "touch", "/t/a.log/f", "/next/f");
+    assertEquals(List.of("/next/d", "/next/f"), ls("/next"));
+    for (String verb : List.of("du", "checksum")) {
+      assertTrue(cluster.exits(3, verb, "/absent", "/next/f").out().contains("/next/f"), verb);
+    }
+    assertTrue(cluster.exits(3, "cat", "/absent", "/next/none").err().contains("/next/none"));
+  }
 }

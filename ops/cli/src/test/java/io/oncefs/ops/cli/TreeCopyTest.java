@@ -2,6 +2,7 @@ package io.oncefs.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.FileInfo;
@@ -10,6 +11,7 @@ import io.oncefs.client.QuotaInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -228,5 +230,49 @@ class TreeCopyTest {
 
     cluster.exits(0, "put", "-r", "-f", other + "/.", "/same-names");
     assertEquals("other", cluster.read("/same-names/data.csv"));
+  }
+
+  @Test
+  void aRepeatedPutUpdatesItsTargetAfterTheSourceHasChanged() throws IOException {
+    totals(0, "put", tree, "/changed");
+    Files.writeString(tree.resolve("new"), "three");
+    assertEquals(1, totals(0, "put", tree, "/changed").get("copied").asInt());
+    Files.writeString(tree.resolve("new"), "four");
+    totals(5, "put", tree, "/changed");
+    cluster.exits(0, "put", "-rf", tree.toString(), "/changed");
+    assertEquals(contents(tree), fetched("/changed"));
+  }
+
+  @Test
+  void aSecondCopyInsideAnEarlierOneIsReportedAndCanBeAvoided() throws IOException {
+    cluster.write("/twice/old", "1");
+    for (List<String> each :
+        List.of(List.of("cp", "/twice-copy"), List.of("get", directory + "/copy"))) {
+      String verb = each.get(0);
+      totals(0, verb, "/twice", each.get(1));
+      fs.create("/twice/" + verb);
+      JsonNode exact = cluster.exits(0, verb, "-rT", "/twice", each.get(1), "-o", "json").json();
+      assertEquals(1, exact.get("copied").asInt());
+      fs.create("/twice/" + verb + "2");
+      assertTrue(cluster.exits(0, verb, "-r", "/twice", each.get(1)).err().contains("add -T"));
+    }
+  }
+
+  @Test
+  void temporaryFilesDoNotStayInTheTrash() throws IOException {
+    cluster.write("/temporary/f", "text");
+    fs.mkdirs("/temporary/full");
+    fs.setQuota("/temporary/full", QuotaInfo.UNLIMITED, 1);
+    cluster.exits(6, "cp", "--no-clone", "/temporary/f", "/temporary/full");
+    Path odd = Files.writeString(tree.resolve("line\nbreak"), "");
+    totals(2, "put", tree, "/temporary/tree");
+    Files.delete(odd);
+    totals(0, "put", tree, "/temporary/tree");
+    fs.create("/temporary/.put-0123456789abcdef");
+    cluster.exits(0, "rm", "/temporary/.put-0123456789abcdef", "/temporary/f");
+
+    List<String> trash = new ArrayList<>();
+    fs.forEachDeleted("/temporary", each -> trash.add(each.path()));
+    assertEquals(List.of("/temporary/f"), trash);
   }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -47,7 +48,9 @@ class SecurityCommandsTest {
     SecureCluster.write(CLUSTER.admin, "/d/e/f", "text");
     run(0, "chown -R alice:dev /d");
     run(0, "chmod -R g+w,o=,u+X /d");
-    run(0, "chmod +t /d/e");
+    assertEquals("", run(0, "chmod +t /d/e").err());
+    assertTrue(run(0, "ls -ld /d/e").out().matches("(?s).*rwxrwx--T +alice +dev .*"));
+    assertTrue(run(0, "chmod +w,o-w /d").err().contains("no umask"));
 
     assertEquals("1770", run(0, "stat /d/e -o json").json().get("mode").asText());
     assertEquals(
@@ -63,7 +66,19 @@ class SecurityCommandsTest {
     String asCarol = " -Doncefs.token=" + token;
 
     assertEquals("dev,ops", run(0, "whoami -o json" + asCarol).json().get("groups").asText());
-    assertTrue(run(4, "mkdir /top" + asCarol).err().contains("carol needs w on /"));
+    assertTrue(
+        run(4, "mkdir /top" + asCarol)
+            .err()
+            .contains("/top: permission denied: carol needs w on /"));
+
+    assertTrue(
+        run(
+                4,
+                "append /new --once --follow "
+                    + Files.createFile(directory.resolve("log"))
+                    + asCarol)
+            .err()
+            .contains("/new: "));
     assertFalse(run(0, "config print" + asCarol).out().contains(token));
     assertFalse(run(2, "token revoke " + token).err().contains(token));
     assertTrue(run(0, "token ls").out().contains(TokenInfo.idOf(token)));
@@ -158,5 +173,26 @@ class SecurityCommandsTest {
         run(2, "whoami -Doncefs.tls.dir=" + directory)
             .err()
             .contains("is not the key of its certificate"));
+  }
+
+  @Test
+  void anIssuerMatchesOnEveryHost() throws IOException {
+    Map<String, String> ids = new HashMap<>();
+    for (String issuer : List.of("ops@host1", "ops2")) {
+      String asIssuer = " -Doncefs.tls.dir=" + CLUSTER.issue(Role.ADMIN, issuer);
+      ids.put(issuer, run(0, "token issue -o json" + asIssuer).json().get("id").asText());
+    }
+    assertTrue(run(0, "token revoke --issuer op").err().contains("none was issued by op"));
+    assertEquals(ids.get("ops@host1"), run(0, "token revoke --issuer ops -o plain").out().strip());
+  }
+
+  @Test
+  void aUserCopiesIntoADirectoryThatItCannotList() throws IOException {
+    String asFay = " -Doncefs.tls.dir=" + CLUSTER.issue(Role.CLIENT, "fay");
+    SecureCluster.write(CLUSTER.admin, "/public/f", "text");
+    CLUSTER.give("/dropbox", "alice", mode("733"));
+    run(0, "cp /public/f /dropbox" + asFay);
+    run(0, "cp -r /public /dropbox" + asFay);
+    assertEquals("text", SecureCluster.read(CLUSTER.admin, "/dropbox/public/f"));
   }
 }

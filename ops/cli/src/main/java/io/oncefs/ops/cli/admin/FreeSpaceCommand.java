@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 /** {@code df}: shows the capacity and free space of the cluster. */
 @Command(
     name = "df",
-    mixinStandardHelpOptions = true,
     description =
         "Shows the capacity and free space of the cluster. The figures are the sums over the disks"
             + " of the live chunkservers, before replication.",

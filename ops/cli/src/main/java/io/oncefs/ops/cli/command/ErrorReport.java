@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.command;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.text.Hints;
 import java.io.PrintWriter;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -28,7 +29,11 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
 
   /** Prints what ended the command; returns its exit code. */
   public int report(Exception exception, CommandLine command) {
-    CommandFailure failure = FailureMapper.of(exception);
+    List<String> paths =
+        UriMasters.typedPaths(command.getCommandSpec()).stream()
+            .map(ClusterPath::normalize)
+            .toList();
+    CommandFailure failure = FailureMapper.of(exception, paths);
     LOG.debug("command failed", exception);
     if (exception instanceof OutputClosed) {
       return failure.code().number();

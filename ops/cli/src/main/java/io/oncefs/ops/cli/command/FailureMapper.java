@@ -28,6 +28,7 @@ import io.oncefs.client.Unavailable;
 import io.oncefs.client.UpgradeRequired;
 import io.oncefs.client.WriterExpired;
 import io.oncefs.client.WriterFenced;
+import io.oncefs.common.Printable;
 import io.oncefs.master.ratis.storage.StorageRefused;
 import io.oncefs.runtime.real.DirectoryInUse;
 import io.oncefs.wire.server.CannotListen;
@@ -38,8 +39,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Maps an exception to an exit code and a suggested next command. */
 public final class FailureMapper {
@@ -64,6 +67,9 @@ public final class FailureMapper {
 
   /** Matches the client's message for an unreachable master. */
   private static final Pattern UNREACHABLE = Pattern.compile("master \\S+: UNREACHABLE");
+
+  private static final int NAMED_PATHS_MAX = 3;
+  private static final int PATH_CHARS_MAX = 256;
 
   private static final Map<Class<? extends Exception>, ExitCode> CODES = new LinkedHashMap<>();
 
@@ -109,6 +115,26 @@ public final class FailureMapper {
 
   private FailureMapper() {}
 
+  /**
+   * Converts a failure of the work on some paths. A refusal by the cluster that names none of them
+   * gets them as a prefix, because servers may know only an id or a directory above the path.
+   */
+  public static CommandFailure of(Exception exception, List<String> paths) {
+    CommandFailure failure = of(exception);
+    String message = String.valueOf(failure.getMessage());
+    List<String> shown = paths.stream().map(FailureMapper::abbreviate).toList();
+    if (!(exception instanceof OnceFsException)
+        || failure.code() == ExitCode.UNAVAILABLE
+        || paths.isEmpty()
+        || paths.stream().anyMatch(message::contains)
+        || shown.stream().anyMatch(message::contains)) {
+      return failure;
+    }
+    String prefix = shown.stream().limit(NAMED_PATHS_MAX).collect(Collectors.joining(", "));
+    return new CommandFailure(
+        failure.code(), Printable.of(prefix) + ": " + message, failure.next(), exception);
+  }
+
   /** Converts the exception that ended a command to a failure that can be reported. */
   public static CommandFailure of(Exception exception) {
     if (exception instanceof CommandFailure failure) {
@@ -135,6 +161,10 @@ public final class FailureMapper {
     String next =
         exception instanceof OnceFsException ? HINTS.get(code) : LocalFailures.next(exception);
     return new CommandFailure(code, message(exception), next, exception);
+  }
+
+  private static String abbreviate(String path) {
+    return path.length() <= PATH_CHARS_MAX ? path : path.substring(0, PATH_CHARS_MAX) + "...";
   }
 
   /** If no master answers, the usual suggestion to check the cluster's health would fail too. */

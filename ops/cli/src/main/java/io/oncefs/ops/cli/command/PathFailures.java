@@ -33,17 +33,22 @@ public final class PathFailures {
   /** Runs the action for each path, and then fails if any of them did. */
   public static void forEach(List<String> paths, Action action) throws CommandFailure {
     PathFailures failures = new PathFailures();
-    paths.forEach(path -> failures.attempt(() -> action.run(path)));
+    paths.forEach(path -> failures.attempt(path, () -> action.run(path)));
     failures.throwIfAny();
   }
 
   /** Runs a step and records its failure. Does nothing once the cluster was found unavailable. */
-  public void attempt(Step step) {
+  public void attempt(String path, Step step) {
+    attempt(List.of(path), step);
+  }
+
+  /** Runs a step that involves several paths, such as the source and the target of a copy. */
+  public void attempt(List<String> paths, Step step) {
     if (!isStopped()) {
       try {
         step.run();
       } catch (IOException | CommandFailure | IllegalArgumentException failed) {
-        add(FailureMapper.of(failed));
+        add(FailureMapper.of(failed, paths));
       }
     }
   }
@@ -52,7 +57,8 @@ public final class PathFailures {
     return stopped;
   }
 
-  private synchronized void add(CommandFailure failure) {
+  /** Records a failure. */
+  public synchronized void add(CommandFailure failure) {
     count++;
     if (FATAL.contains(failure.code()) && !stopped) {
       stopped = true;

@@ -72,6 +72,11 @@ public final class ClusterOptions implements MastersOrigin {
   }
 
   private Settings settings(Section used) throws CommandFailure {
+    if (masters != null && masters.matches("\\d+")) {
+      // As in "mkdir -m 700".
+      throw new CommandFailure(
+          ExitCode.USAGE, "-m takes the masters' addresses as HOST:PORT, not " + masters);
+    }
     UriMasters uris = UriMasters.of(command);
     String named =
         masters != null || uris.mixed() || uris.first().isEmpty() ? masters : uris.first();

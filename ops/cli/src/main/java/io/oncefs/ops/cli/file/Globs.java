@@ -17,8 +17,10 @@ import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
@@ -33,6 +35,22 @@ public final class Globs {
 
   private static final Pattern ALTERNATIVES = Pattern.compile("(?<!\\\\)\\{([^{}]*,[^{}]*)}");
 
+  /** An escaped character, a bracket expression, or a brace that opens no list. */
+  private static final Pattern SYNTAX =
+      Pattern.compile("\\\\.|\\[([!^]?+)(]?+(?:\\[:\\w+:]|[^]])*+)]|\\{(?![^{}]*,[^{}]*})");
+
+  private static final Pattern CLASS = Pattern.compile("\\[:(\\w+):]");
+  private static final Map<String, String> CLASSES =
+      Map.of(
+          "alnum", "0-9A-Za-z",
+          "alpha", "A-Za-z",
+          "blank", " ",
+          "digit", "0-9",
+          "lower", "a-z",
+          "space", " ",
+          "upper", "A-Z",
+          "xdigit", "0-9A-Fa-f");
+
   private Globs() {}
 
   /**
@@ -41,7 +59,7 @@ public final class Globs {
   public static List<String> expand(OnceFs fs, List<String> patterns) throws OnceFsException {
     List<String> paths = new ArrayList<>();
     for (String pattern : patterns) {
-      boolean literal = !pattern.startsWith("/") || !SPECIAL.matcher(pattern).find();
+      boolean literal = !pattern.startsWith("/") || !isPattern(pattern);
       List<String> alternatives = literal ? List.of() : alternatives(fs, pattern);
       if (!alternatives.isEmpty()) {
         paths.addAll(expand(fs, alternatives));
@@ -94,8 +112,29 @@ public final class Globs {
    * @throws PatternSyntaxException if the pattern is malformed
    */
   public static Predicate<String> matcher(String pattern) {
-    PathMatcher matcher = FileSystems.getDefault().getPathMatcher("glob:" + pattern);
+    String glob =
+        SYNTAX.matcher(pattern).replaceAll(each -> Matcher.quoteReplacement(respell(each)));
+    PathMatcher matcher = FileSystems.getDefault().getPathMatcher("glob:" + glob);
     return name -> matcher.matches(Path.of(name));
+  }
+
+  /** Respells what Java's globs read differently from a shell. In Java, {@code [^a]} matches a. */
+  private static String respell(MatchResult syntax) {
+    String members = syntax.group(2);
+    if (members == null) {
+      return syntax.group().equals("{") ? "\\{" : syntax.group();
+    }
+    String ranges =
+        CLASS.matcher(members).replaceAll(each -> CLASSES.getOrDefault(each.group(1), "]"));
+    if (ranges.contains("]")) {
+      throw new PatternSyntaxException("Unsupported bracket expression", syntax.group(), -1);
+    }
+    return (syntax.group(1).isEmpty() ? "[" : "[!") + ranges + "]";
+  }
+
+  /** Whether the text has a character with a special meaning in a pattern. */
+  public static boolean isPattern(String text) {
+    return SPECIAL.matcher(text).find();
   }
 
   private static List<String> matches(OnceFs fs, String pattern) throws OnceFsException {
@@ -120,7 +159,7 @@ public final class Globs {
     // A list of alternatives may be longer than any name.
     if (pattern.getBytes(UTF_8).length <= Limits.NAME_BYTES_MAX && fs.exists(literal)) {
       found.add(literal);
-    } else if (SPECIAL.matcher(pattern).find()) {
+    } else if (isPattern(pattern)) {
       Predicate<String> matcher;
       try {
         matcher = matcher(pattern);

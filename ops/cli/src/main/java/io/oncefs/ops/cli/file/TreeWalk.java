@@ -3,12 +3,25 @@ package io.oncefs.ops.cli.file;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.PathFailures;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 
-/** Visits a tree in name order, each directory before its contents. */
+/**
+ * Visits a tree in name order, each directory before its contents. A failure affects only its own
+ * entry, and an entry that is deleted during the walk is left out.
+ */
 public final class TreeWalk {
-  private TreeWalk() {}
+  private final OnceFs fs;
+  private final int depthMax;
+  private final PathFailures failures;
+  private final Visitor visitor;
+
+  private TreeWalk(OnceFs fs, int depthMax, PathFailures failures, Visitor visitor) {
+    this.fs = fs;
+    this.depthMax = depthMax;
+    this.failures = failures;
+    this.visitor = visitor;
+  }
 
   /** Receives the entries. */
   public interface Visitor {
@@ -18,30 +31,38 @@ public final class TreeWalk {
      * @param depth 0 for the top of the tree
      */
     void visit(FileInfo entry, int depth) throws IOException;
-  }
 
-  /** Walks down to a depth. A directory that is deleted during the walk counts as empty. */
-  public static void walk(OnceFs fs, FileInfo top, int depthMax, Visitor visitor)
-      throws IOException {
-    try {
-      walk(fs, top, 0, depthMax, visitor);
-    } catch (UncheckedIOException failed) {
-      throw failed.getCause();
+    /** Whether to leave out the contents of the directory that was visited last. */
+    default boolean skipsContents() {
+      return false;
     }
   }
 
-  private static void walk(OnceFs fs, FileInfo entry, int depth, int depthMax, Visitor visitor) {
-    try {
-      visitor.visit(entry, depth);
-      if (entry.directory() && depth < depthMax) {
-        fs.forEachEntry(entry.path(), each -> walk(fs, each, depth + 1, depthMax, visitor));
-      }
-    } catch (NotFound deleted) {
-      if (depth == 0) {
-        throw new UncheckedIOException(deleted);
-      }
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
+  /** Walks the tree at a path down to a depth, and records the failures. */
+  public static void walk(
+      OnceFs fs, String path, int depthMax, PathFailures failures, Visitor visitor) {
+    TreeWalk walk = new TreeWalk(fs, depthMax, failures, visitor);
+    failures.attempt(path, () -> walk.visit(fs.stat(path), 0));
+  }
+
+  private void visit(FileInfo entry, int depth) {
+    attempt(entry, depth, () -> visitor.visit(entry, depth));
+    if (entry.directory() && depth < depthMax && !visitor.skipsContents()) {
+      attempt(entry, depth, () -> fs.forEachEntry(entry.path(), each -> visit(each, depth + 1)));
     }
+  }
+
+  private void attempt(FileInfo entry, int depth, PathFailures.Step step) {
+    failures.attempt(
+        entry.path(),
+        () -> {
+          try {
+            step.run();
+          } catch (NotFound deleted) {
+            if (depth == 0) {
+              throw deleted;
+            }
+          }
+        });
   }
 }

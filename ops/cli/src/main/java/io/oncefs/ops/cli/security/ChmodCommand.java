@@ -3,11 +3,14 @@ package io.oncefs.ops.cli.security;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.file.ClusterOptions;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code chmod}: changes the mode of files and directories. */
 @Command(
@@ -17,6 +20,7 @@ import picocli.CommandLine.Parameters;
     footer = {"oncefs chmod 640 /team/report", "oncefs chmod -R g+w,o-rwx /team"})
 public final class ChmodCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Spec private CommandSpec command = CommandSpec.create();
 
   @Parameters(
       index = "0",
@@ -37,6 +41,14 @@ public final class ChmodCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     ModeChange change = new ModeChange(mode);
+    if (change.impliesWriteForAll()) {
+      PrintWriter err = command.commandLine().getErr();
+      err.println(
+          "warning: no umask applies, so "
+              + mode
+              + " lets everybody write; write u+w for the owner alone");
+      err.flush();
+    }
     try (OnceFs fs = cluster.connect()) {
       targets.forEach(
           fs,

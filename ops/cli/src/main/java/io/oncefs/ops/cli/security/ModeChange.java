@@ -26,6 +26,13 @@ record ModeChange(String text) {
     return OCTAL.matcher(text).matches();
   }
 
+  /**
+   * Whether a clause such as {@code +w} grants more than it does in chmod(1), which has a umask.
+   */
+  boolean impliesWriteForAll() {
+    return Stream.of(text.split(",", -1)).anyMatch(clause -> clause.matches("[+=].*w.*"));
+  }
+
   int apply(int before, boolean directory) {
     if (isAbsolute()) {
       return Integer.parseInt(text, 8);

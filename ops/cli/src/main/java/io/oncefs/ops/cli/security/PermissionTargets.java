@@ -23,17 +23,19 @@ final class PermissionTargets {
 
   /** Applies the change to each path, and continues with the next path after a failure. */
   void forEach(OnceFs fs, List<String> paths, Change change) throws Exception {
-    PathFailures.forEach(
-        Globs.expand(fs, paths),
-        path ->
-            TreeWalk.walk(
-                fs,
-                fs.stat(path),
-                recursive ? Integer.MAX_VALUE : 0,
-                (each, depth) -> {
-                  if (depth == 0 || !each.inSnapshot()) {
-                    change.apply(each);
-                  }
-                }));
+    PathFailures failures = new PathFailures();
+    for (String path : Globs.expand(fs, paths)) {
+      TreeWalk.walk(
+          fs,
+          path,
+          recursive ? Integer.MAX_VALUE : 0,
+          failures,
+          (each, depth) -> {
+            if (depth == 0 || !each.inSnapshot()) {
+              change.apply(each);
+            }
+          });
+    }
+    failures.throwIfAny();
   }
 }

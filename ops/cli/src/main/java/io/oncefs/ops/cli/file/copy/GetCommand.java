@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file.copy;
 
+import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -169,17 +170,21 @@ public final class GetCommand implements Callable<Integer> {
 
   /**
    * Copies the file as it was when opened. The path may refer to another file by then, so the stat
-   * only sizes the progress bar.
+   * affects only the progress bar and a warning.
    */
   private Map<String, Object> copy(OnceFs fs, OutputStream out) throws IOException {
     MessageDigest digest = Streams.sha256();
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("path", path);
-    try (Progress progress = Progress.ofBytes("get " + path, ReadableBytes.of(fs.stat(path)));
+    FileInfo file = fs.stat(path);
+    try (Progress progress = Progress.ofBytes("get " + path, ReadableBytes.of(file));
         InputStream in = fs.open(path)) {
       result.put("length", Streams.copy(in, out, Long.MAX_VALUE, digest, progress));
     }
     result.put("sha256", Streams.hex(digest));
+    if (file.firstOffset() > 0) {
+      options.say(ReadableBytes.trimWarning(file));
+    }
     return result;
   }
 }

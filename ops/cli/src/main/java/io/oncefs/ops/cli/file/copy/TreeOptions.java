@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file.copy;
 
 import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.file.tree.TreeCopy;
 import picocli.CommandLine.Option;
@@ -10,9 +11,15 @@ final class TreeOptions {
   @Option(
       names = {"-r", "-R", "--recursive"},
       description =
-          "Copy directories with their contents. Repeating the command copies only what is"
-              + " missing.")
+          "Copy directories with their contents. With -T, repeating the command always copies only"
+              + " what is missing.")
   private boolean recursive;
+
+  @Option(
+      names = {"-T", "--no-target-directory"},
+      description =
+          "With -r, make the target itself the copy, even if it is an existing directory.")
+  private boolean exactTarget;
 
   @Option(
       names = {"-j", "--threads"},
@@ -26,7 +33,10 @@ final class TreeOptions {
 
   /** Validates the options. */
   TreeCopy.Options with(boolean force) throws CommandFailure {
+    if (exactTarget && !recursive) {
+      throw new CommandFailure(ExitCode.USAGE, "--no-target-directory requires -r");
+    }
     RangeCheck.check("--threads", threads, 1, TreeCopy.THREADS_MAX);
-    return new TreeCopy.Options(recursive, force, threads);
+    return new TreeCopy.Options(recursive, force, exactTarget, threads);
   }
 }

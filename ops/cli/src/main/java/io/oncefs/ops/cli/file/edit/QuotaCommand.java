@@ -65,7 +65,6 @@ public final class QuotaCommand {
 
   @Command(
       name = "show",
-      mixinStandardHelpOptions = true,
       description =
           "Shows the usage and limits of the quotas at a path and at the directories above it.")
   int show(

@@ -2,12 +2,14 @@ package io.oncefs.ops.cli.file.edit;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Retention;
 import io.oncefs.client.RetentionInfo;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
@@ -32,10 +34,12 @@ public final class RetentionCommand {
       mixinStandardHelpOptions = true,
       description =
           "Sets the retention of a file, or of all files below a directory. It replaces the earlier"
-              + " setting. Data beyond a limit is dropped permanently, in whole chunks.",
+              + " setting, unless you pass --merge. Data beyond a limit is dropped permanently, in"
+              + " whole chunks.",
       footer = "oncefs retention set /logs --max-age 7d --max-size 10G")
   int set(
       @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
       @Parameters(
               index = "0",
               paramLabel = "PATH",
@@ -57,26 +61,66 @@ public final class RetentionCommand {
       @Option(
               names = "--forever",
               description = "Keep everything, whatever a parent directory says.")
-          boolean forever)
+          boolean forever,
+      @Option(
+              names = "--merge",
+              description = "Keep the current value of the limit that is not given.")
+          boolean merge)
       throws CommandFailure, OnceFsException {
     if (forever == (age != null || bytes != null)) {
       throw new CommandFailure(
           ExitCode.USAGE, "give --max-age, --max-size or both, or else --forever");
+    }
+    if (forever && merge) {
+      throw new CommandFailure(ExitCode.USAGE, "--forever cannot be combined with --merge");
     }
     if ((age != null && age.toMillis() == 0) || (bytes != null && bytes == 0)) {
       throw new CommandFailure(
           ExitCode.USAGE, "a limit must be above 0; leave it out for no limit");
     }
     try (OnceFs fs = cluster.connect()) {
-      fs.setRetention(
-          path, new Retention(age == null ? Duration.ZERO : age, bytes == null ? 0 : bytes));
+      Retention old =
+          (merge ? fs.retention(path) : visibleRetention(fs, path))
+              .map(RetentionInfo::retention)
+              .orElse(Retention.FOREVER);
+      Retention base = merge ? old : Retention.FOREVER;
+      Retention wanted =
+          new Retention(age == null ? base.maxAge() : age, bytes == null ? base.maxBytes() : bytes);
+      fs.setRetention(path, wanted);
+      if (!forever && wanted.maxAge().isZero() && !old.maxAge().isZero()) {
+        warnOfDroppedLimit(options, path, "--max-age " + Quantities.format(old.maxAge()));
+      }
+      if (!forever && wanted.maxBytes() == 0 && old.maxBytes() != 0) {
+        warnOfDroppedLimit(options, path, "--max-size " + old.maxBytes());
+      }
     }
     return 0;
   }
 
+  /** An owner may change the retention of a path that it cannot read. */
+  private static Optional<RetentionInfo> visibleRetention(OnceFs fs, String path)
+      throws OnceFsException {
+    try {
+      return fs.retention(path);
+    } catch (PermissionDenied unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private static void warnOfDroppedLimit(OutputOptions options, String path, String limit) {
+    options.say(
+        "warning: "
+            + limit
+            + " no longer applies to "
+            + path
+            + "; to bring it back: oncefs retention set --merge "
+            + ShellQuote.of(path)
+            + " "
+            + limit);
+  }
+
   @Command(
       name = "show",
-      mixinStandardHelpOptions = true,
       description = "Shows the retention that applies to a path, and where it is set.")
   int show(
       @Mixin ClusterOptions cluster,
@@ -109,6 +153,7 @@ public final class RetentionCommand {
       description = "Removes the retention of a path, so that it inherits its parent's.")
   int clear(
       @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
       @Parameters(
               index = "0",
               paramLabel = "PATH",
@@ -118,6 +163,17 @@ public final class RetentionCommand {
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       fs.clearRetention(path);
+      visibleRetention(fs, path)
+          .filter(inherited -> !inherited.retention().equals(Retention.FOREVER))
+          .ifPresent(
+              inherited ->
+                  options.say(
+                      "the retention of "
+                          + inherited.path()
+                          + " applies to "
+                          + path
+                          + "; to keep everything: oncefs retention set --forever "
+                          + ShellQuote.of(path)));
     }
     return 0;
   }

@@ -1,6 +1,5 @@
 package io.oncefs.ops.cli.file.edit;
 
-import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.common.Limits;
@@ -9,6 +8,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
 import io.oncefs.ops.cli.file.TreeWalk;
@@ -43,6 +43,7 @@ public final class SetReplicationCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       description = "How long to wait before exiting with 10. Default: ${DEFAULT-VALUE}.")
   private int seconds = 600;
 
@@ -71,22 +72,20 @@ public final class SetReplicationCommand implements Callable<Integer> {
     Deque<String> changed = new ArrayDeque<>();
     try (OnceFs fs = cluster.connect()) {
       for (String path : Globs.expand(fs, paths)) {
-        failures.attempt(
-            () -> {
-              FileInfo top = fs.stat(path);
-              TreeWalk.walk(
-                  fs,
-                  top,
-                  Integer.MAX_VALUE,
-                  (each, depth) -> {
-                    // A snapshot below the directory is read-only, and is left out.
-                    if (!each.directory() && each.inSnapshot() == top.inSnapshot()) {
-                      fs.setReplication(each.path(), replication, 0);
-                      if (await) {
-                        changed.add(each.path());
-                      }
-                    }
-                  });
+        TreeWalk.walk(
+            fs,
+            path,
+            Integer.MAX_VALUE,
+            failures,
+            (each, depth) -> {
+              // A snapshot below the directory is read-only, and is left out. The masters refuse
+              // one that is named.
+              if (each.inSnapshot() ? depth == 0 : !each.directory()) {
+                fs.setReplication(each.path(), replication, 0);
+                if (await) {
+                  changed.add(each.path());
+                }
+              }
             });
       }
       failures.throwIfAny();

@@ -152,7 +152,8 @@ public final class SnapshotCommand {
       makeParents(fs, metadata, path, target, top, parents);
       ClusterTree tree = new ClusterTree(fs, NewFile.DEFAULT, true, metadata);
       try {
-        new TreeCopy(tree, tree, new TreeCopy.Options(true, force, RESTORE_THREADS), options::say)
+        new TreeCopy(
+                tree, tree, new TreeCopy.Options(true, force, false, RESTORE_THREADS), options::say)
             .run(List.of(directory ? path + "/." : path), target, options.output());
       } finally {
         for (Map.Entry<String, String> each : parents.entrySet()) {

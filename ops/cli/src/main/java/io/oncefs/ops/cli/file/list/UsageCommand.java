@@ -2,10 +2,15 @@ package io.oncefs.ops.cli.file.list;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
@@ -15,6 +20,7 @@ import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.text.Counted;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +29,6 @@ import picocli.CommandLine.Parameters;
 /** {@code du}: shows the space that a tree uses. */
 @Command(
     name = "du",
-    mixinStandardHelpOptions = true,
     description =
         "Counts the files, directories, bytes and chunks of a tree. Bytes are counted once, not per"
             + " replica. For a directory with a quota, it shows the bytes that the quota counts,"
@@ -35,9 +40,14 @@ public final class UsageCommand implements Callable<Integer> {
 
   @Option(
       names = {"-s", "--summarize"},
-      description = "Accepted for compatibility. There is always one row for each path.")
-  @SuppressWarnings("UnusedVariable")
+      description = "Print one row for each path. This is the default.")
   private boolean summarize;
+
+  @Option(
+      names = {"-d", "--max-depth"},
+      paramLabel = "N",
+      description = "Also print a row for each directory down to N levels below PATH.")
+  private int depth;
 
   @Option(names = "--walk", description = "Walk a directory even if it has a quota.")
   private boolean walk;
@@ -49,52 +59,65 @@ public final class UsageCommand implements Callable<Integer> {
       description = "Files, directories or globs. Default: /.")
   private List<String> paths = List.of("/");
 
+  private final Grid grid = Grid.of("bytes", "files", "directories", "chunks", "path");
+
   @Override
   public Integer call() throws Exception {
-    try (OnceFs fs = cluster.connect()) {
-      Grid grid = Grid.of("bytes", "files", "directories", "chunks", "path");
-      AbandonedUploads abandoned = AbandonedUploads.byLocalClock();
-      InexactLengths inexact = new InexactLengths();
-      for (String path : Globs.expand(fs, paths)) {
-        FileInfo top = fs.stat(path);
-        QuotaInfo quota =
-            walk || !top.directory()
-                ? null
-                : OptionalRequest.attempt(() -> fs.quota(path))
-                    .flatMap(found -> found)
-                    .orElse(null);
-        if (quota != null) {
-          grid.row(sizes.cell(quota.bytes(), options), null, null, null, path);
-          options.say(
-              path
-                  + " has a quota, which counts "
-                  + Counted.of(quota.names(), "name")
-                  + " and each open chunk at its capacity; for exact figures: oncefs du --walk "
-                  + ShellQuote.of(path));
-          continue;
-        }
-        Usage usage =
-            Usage.of(
-                fs,
-                top,
-                file -> {
-                  abandoned.check(file);
-                  inexact.check(file);
-                });
-        if (usage.tooDeep() > 0) {
-          options.say(path + ": " + usage.warning());
-        }
-        grid.row(
-            sizes.cell(usage.bytes(), options),
-            usage.files(),
-            usage.directories(),
-            usage.chunks(),
-            path);
-      }
-      options.output().print(grid);
-      inexact.report(options);
-      abandoned.report(options);
+    RangeCheck.check("--max-depth", depth, 0, Integer.MAX_VALUE);
+    if (summarize && depth > 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--summarize cannot be combined with --max-depth");
     }
+    PathFailures failures = new PathFailures();
+    AbandonedUploads abandoned = AbandonedUploads.byLocalClock();
+    InexactLengths inexact = new InexactLengths();
+    Consumer<FileInfo> onFile =
+        file -> {
+          abandoned.check(file);
+          inexact.check(file);
+        };
+    try (OnceFs fs = cluster.connect()) {
+      for (String path : Globs.expand(fs, paths)) {
+        failures.attempt(path, () -> measure(fs, path, new Usage(onFile, failures)));
+      }
+    }
+    if (!grid.rows().isEmpty()) {
+      options.output().print(grid);
+    }
+    inexact.report(options);
+    abandoned.report(options);
+    failures.throwIfAny();
     return 0;
+  }
+
+  private void measure(OnceFs fs, String path, Usage usage) throws OnceFsException {
+    FileInfo top = fs.stat(path);
+    QuotaInfo quota =
+        walk || depth > 0 || !top.directory()
+            ? null
+            : OptionalRequest.attempt(() -> fs.quota(path)).flatMap(found -> found).orElse(null);
+    if (quota != null) {
+      grid.row(sizes.cell(quota.bytes(), options), null, null, null, path);
+      options.say(
+          path
+              + " has a quota, which counts "
+              + Counted.of(quota.names(), "name")
+              + " and each open chunk at its capacity; for exact figures: oncefs du --walk "
+              + ShellQuote.of(path));
+      return;
+    }
+    usage.add(fs, top, depth, this::addRow);
+    addRow(path, usage);
+    if (usage.tooDeep() > 0) {
+      options.say(path + ": " + usage.warning());
+    }
+  }
+
+  private void addRow(String path, Usage usage) {
+    grid.row(
+        sizes.cell(usage.bytes(), options),
+        usage.files(),
+        usage.directories(),
+        usage.chunks(),
+        path);
   }
 }

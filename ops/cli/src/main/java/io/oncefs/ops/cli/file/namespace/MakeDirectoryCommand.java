@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file.namespace;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,9 +36,7 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
-      for (String path : paths) {
-        fs.mkdirs(path);
-      }
+      PathFailures.forEach(paths, fs::mkdirs);
     }
     return 0;
   }

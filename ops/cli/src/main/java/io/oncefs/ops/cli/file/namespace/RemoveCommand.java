@@ -13,6 +13,7 @@ import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
 import io.oncefs.ops.cli.file.list.Usage;
+import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.text.Counted;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
     description =
         "Moves files and directories to the trash. A non-empty directory requires -r. Deleted files"
             + " can be restored, and use disk space, until they expire or you run `oncefs trash"
-            + " empty`.",
+            + " empty`. The temporary file of an upload is removed permanently.",
     footer = {"oncefs rm /log", "oncefs rm -f '/tmp/*.part'", "oncefs rm -r --yes /logs"})
 public final class RemoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -89,6 +90,9 @@ public final class RemoveCommand implements Callable<Integer> {
       } else {
         fs.delete(path, recursive);
       }
+      if (TemporaryUpload.isTemporary(ClusterPath.name(path))) {
+        TemporaryUpload.expunge(fs, path);
+      }
     } catch (NotFound | NotADirectory absent) {
       if (!force) {
         throw absent;
@@ -98,12 +102,14 @@ public final class RemoveCommand implements Callable<Integer> {
 
   private void requireNoDirectory(OnceFs fs, List<String> all)
       throws OnceFsException, CommandFailure {
-    Usage usage = new Usage(file -> {});
+    PathFailures failures = new PathFailures();
+    Usage usage = new Usage(file -> {}, failures);
     for (String path : all) {
       if (fs.exists(path)) {
         usage.add(fs, fs.stat(path));
       }
     }
+    failures.throwIfAny();
     if (usage.directories() > 0) {
       throw new CommandFailure(
           ExitCode.USAGE,

@@ -1,7 +1,9 @@
 package io.oncefs.ops.cli.file.namespace;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.CreateOptions;
 import io.oncefs.ops.cli.file.transfer.NewFile;
@@ -48,21 +50,23 @@ public final class TouchCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     NewFile newFile = creation.newFile();
     try (OnceFs fs = cluster.connectToCreate()) {
-      for (String path : paths) {
-        boolean exists = fs.exists(path);
-        if (!exists && noCreate) {
-          continue;
-        }
-        if (!exists) {
-          newFile.create(fs, path);
-        }
-        if (time != null) {
-          fs.setModifiedTime(path, time.toEpochMilli());
-        } else if (exists) {
-          fs.touch(path);
-        }
-      }
+      PathFailures.forEach(paths, path -> touch(fs, path, newFile));
     }
     return 0;
+  }
+
+  private void touch(OnceFs fs, String path, NewFile newFile) throws OnceFsException {
+    boolean exists = fs.exists(path);
+    if (!exists && noCreate) {
+      return;
+    }
+    if (!exists) {
+      newFile.create(fs, path);
+    }
+    if (time != null) {
+      fs.setModifiedTime(path, time.toEpochMilli());
+    } else if (exists) {
+      fs.touch(path);
+    }
   }
 }

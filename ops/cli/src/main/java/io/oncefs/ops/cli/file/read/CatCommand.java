@@ -1,7 +1,13 @@
 package io.oncefs.ops.cli.file.read;
 
+import io.oncefs.client.IsADirectory;
+import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.FailureMapper;
+import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.StandardOutput;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
@@ -31,15 +37,19 @@ public final class CatCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    PathFailures failures = new PathFailures();
     try (OnceFs fs = cluster.connect()) {
       OutputStream out = new StandardOutput();
       for (String path : Globs.expand(fs, paths)) {
         try (InputStream in = fs.open(path)) {
           in.transferTo(out);
+        } catch (NotFound | NotADirectory | IsADirectory | PermissionDenied refused) {
+          failures.add(FailureMapper.of(refused, List.of(path)));
         }
       }
       out.flush();
     }
+    failures.throwIfAny();
     return 0;
   }
 }

@@ -4,11 +4,13 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
 import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Streams;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
@@ -36,19 +38,27 @@ public final class ChecksumCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    Grid grid = Grid.of("sha256", "length", "path");
+    PathFailures failures = new PathFailures();
     try (OnceFs fs = cluster.connect()) {
-      Grid grid = Grid.of("sha256", "length", "path");
       for (String path : Globs.expand(fs, paths)) {
-        MessageDigest digest = Streams.sha256();
-        try (InputStream in = fs.open(path);
-            Progress progress = Progress.ofBytes(path, ReadableBytes.of(fs.stat(path)))) {
-          long length =
-              Streams.copy(in, OutputStream.nullOutputStream(), Long.MAX_VALUE, digest, progress);
-          grid.row(Streams.hex(digest), length, path);
-        }
+        failures.attempt(path, () -> addRow(fs, path, grid));
       }
+    }
+    if (!grid.rows().isEmpty()) {
       options.output().print(grid);
     }
+    failures.throwIfAny();
     return 0;
+  }
+
+  private static void addRow(OnceFs fs, String path, Grid grid) throws IOException {
+    MessageDigest digest = Streams.sha256();
+    try (InputStream in = fs.open(path);
+        Progress progress = Progress.ofBytes(path, ReadableBytes.of(fs.stat(path)))) {
+      long length =
+          Streams.copy(in, OutputStream.nullOutputStream(), Long.MAX_VALUE, digest, progress);
+      grid.row(Streams.hex(digest), length, path);
+    }
   }
 }

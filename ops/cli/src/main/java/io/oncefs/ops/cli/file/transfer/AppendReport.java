@@ -10,6 +10,7 @@ import io.oncefs.ops.cli.command.Futures;
 import io.oncefs.ops.cli.command.RowPrinter;
 import io.oncefs.ops.cli.command.ShellQuote;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -81,7 +82,7 @@ public final class AppendReport {
    * would append again.
    */
   public CommandFailure notRepeatable(Exception cause, String path) {
-    CommandFailure mapped = FailureMapper.of(cause);
+    CommandFailure mapped = FailureMapper.of(cause, List.of(path));
     if (committed + inDoubt == 0) {
       return mapped;
     }

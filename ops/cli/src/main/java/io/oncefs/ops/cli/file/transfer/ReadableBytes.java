@@ -10,4 +10,14 @@ public final class ReadableBytes {
   public static long of(FileInfo file) {
     return file.length() - file.firstOffset();
   }
+
+  /** Returns a warning that a download lacks the file's head; empty if the file is not trimmed. */
+  public static String trimWarning(FileInfo file) {
+    return file.firstOffset() == 0
+        ? ""
+        : "warning: "
+            + file.path()
+            + " is trimmed, so its copy begins at offset "
+            + file.firstOffset();
+  }
 }

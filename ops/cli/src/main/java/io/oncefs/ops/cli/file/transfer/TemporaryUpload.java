@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file.transfer;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FileUpload;
+import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.runtime.real.Threads;
@@ -11,6 +12,7 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Runs an atomic put, and discards it if the process is asked to stop. Only {@code kill -9} leaves
@@ -20,6 +22,7 @@ public final class TemporaryUpload {
   /** The prefix of the temporary names. */
   public static final String PREFIX = ".put-";
 
+  private static final Pattern NAME = Pattern.compile(Pattern.quote(PREFIX) + "[0-9a-f]{16}");
   private static final long CLEANUP_SECONDS = 5;
 
   private final FileUpload upload;
@@ -41,6 +44,16 @@ public final class TemporaryUpload {
     this.upload = upload;
     this.target = target;
     this.messages = messages;
+  }
+
+  /** Whether this is the name of a temporary file of any upload or copy. */
+  public static boolean isTemporary(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /** Removes a deleted temporary file from the trash, unless the masters are too old for that. */
+  public static void expunge(OnceFs fs, String path) throws OnceFsException {
+    var unused = OptionalRequest.attempt(() -> fs.emptyTrash(path));
   }
 
   /** Uploads a stream, and returns the published file. */

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.FileSettings;
+import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.LimitExceeded;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.UpgradeRequired;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.Progress;
@@ -16,10 +19,12 @@ import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.transfer.Upload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterTree implements FileTree {
   /** OnceFS has no symbolic links. One is stored as an empty file whose attribute is its target. */
   private static final String LINK = "oncefs.symlink";
+
+  /** The attribute of a directory that an upload of a tree has created. */
+  private static final String COPY = "oncefs.copy";
 
   private final OnceFs fs;
   private final boolean cloning;
@@ -98,7 +106,8 @@ public final class ClusterTree implements FileTree {
                 .orElse(null)
             : null;
     return link == null
-        ? new Entry(info.path(), Kind.FILE, ReadableBytes.of(exact), "")
+        ? new Entry(
+            info.path(), Kind.FILE, ReadableBytes.of(exact), ReadableBytes.trimWarning(exact))
         : new Entry(info.path(), Kind.LINK, 0, new String(link, UTF_8));
   }
 
@@ -119,14 +128,41 @@ public final class ClusterTree implements FileTree {
 
   @Override
   public void deleteAll(String directory, String prefix, String except) throws OnceFsException {
-    if (!fs.exists(directory)) {
+    List<FileInfo> candidates;
+    try {
+      // A copy leaves at most one file for each of its threads.
+      candidates = fs.list(directory, prefix, TreeCopy.THREADS_MAX + 1);
+    } catch (NotFound | PermissionDenied unlisted) {
+      // A directory may accept files from users who cannot list it.
       return;
     }
-    // A copy leaves at most one file for each of its threads.
-    for (FileInfo each : fs.list(directory, prefix, TreeCopy.THREADS_MAX + 1)) {
+    for (FileInfo each : candidates) {
       if (each.name().startsWith(prefix) && !each.name().equals(except)) {
-        fs.delete(each.path(), false);
+        deleteTemporary(each.path());
       }
+    }
+  }
+
+  private void deleteTemporary(String path) throws OnceFsException {
+    fs.delete(path, false);
+    TemporaryUpload.expunge(fs, path);
+  }
+
+  @Override
+  public void markAsCopy(String directory, String id) throws OnceFsException {
+    try {
+      fs.setAttribute(directory, COPY, id.getBytes(UTF_8));
+    } catch (InvalidArgument | UpgradeRequired | PermissionDenied unmarked) {
+      // A later copy can still recognize the directory by the names in it.
+    }
+  }
+
+  @Override
+  public boolean isMarkedAsCopy(String directory, String id) throws OnceFsException {
+    try {
+      return Arrays.equals(fs.attributes(directory).get(COPY), id.getBytes(UTF_8));
+    } catch (InvalidArgument | UpgradeRequired | PermissionDenied unknown) {
+      return false;
     }
   }
 
@@ -172,7 +208,7 @@ public final class ClusterTree implements FileTree {
       }
     } catch (IOException | CommandFailure failed) {
       try {
-        fs.delete(temporary, false);
+        deleteTemporary(temporary);
       } catch (OnceFsException leftBehind) {
         failed.addSuppressed(leftBehind);
       }

@@ -26,7 +26,8 @@ public interface FileTree {
    * A file, directory or link.
    *
    * @param bytes the number of bytes to copy
-   * @param detail the target of a link, or the reason why the entry is not copied
+   * @param detail the target of a link, a warning about a file, or the reason why the entry is not
+   *     copied
    */
   record Entry(String path, Kind kind, long bytes, String detail) {
     String name() {
@@ -57,7 +58,14 @@ public interface FileTree {
   /** Creates a directory together with an empty file in it, so that it is never seen without. */
   void makeDirectory(String path, String file) throws IOException;
 
-  /** Deletes the files of a directory whose names have the prefix, except one. */
+  /** Records which copy has created a directory, if this tree can store that. */
+  default void markAsCopy(String directory, String id) throws IOException {}
+
+  default boolean isMarkedAsCopy(String directory, String id) throws IOException {
+    return false;
+  }
+
+  /** Permanently deletes the files of a directory whose names have the prefix, except one. */
   void deleteAll(String directory, String prefix, String except) throws IOException;
 
   /** Copies a file, which appears at the target only when it is complete. */

@@ -9,7 +9,6 @@ import io.oncefs.runtime.real.RealHost;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 
 /**
  * Names the temporary files of one copy. The names begin with a hash of the copy's source and
@@ -17,35 +16,33 @@ import java.util.regex.Pattern;
  * end with a random number, so a run never renames a file that another run is writing.
  */
 final class TemporaryNames {
-  private static final Pattern ANY =
-      Pattern.compile(Pattern.quote(TemporaryUpload.PREFIX) + "[0-9a-f]{16}");
 
-  private final String prefix;
+  private final String id;
   private final AtomicInteger next =
       new AtomicInteger((int) new RealHost(new HaltOnFault()).entropy().nextLong());
 
   TemporaryNames(String source, String target) {
     MessageDigest digest = Streams.sha256();
     digest.update((source + "\n" + target).getBytes(UTF_8));
-    this.prefix = TemporaryUpload.PREFIX + Streams.hex(digest).substring(0, 8);
+    this.id = Streams.hex(digest);
   }
 
-  /** Whether this is the name of a temporary file of any upload or copy. */
-  static boolean isTemporary(String name) {
-    return ANY.matcher(name).matches();
+  /** Identifies the source and the target. */
+  String id() {
+    return id;
   }
 
   String prefix() {
-    return prefix;
+    return TemporaryUpload.PREFIX + id.substring(0, 8);
   }
 
   /** The name of the empty file that marks a directory as an incomplete copy. */
   String marker() {
-    return prefix + "00000000";
+    return prefix() + "00000000";
   }
 
   String next() {
     // Odd, and so never the marker.
-    return prefix + HexFormat.of().toHexDigits(next.getAndAdd(2) | 1);
+    return prefix() + HexFormat.of().toHexDigits(next.getAndAdd(2) | 1);
   }
 }

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file.tree;
 
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.QuotaExceeded;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -8,6 +9,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Output;
 import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.Progress;
+import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.tree.FileTree.Entry;
 import io.oncefs.ops.cli.file.tree.FileTree.Kind;
 import io.oncefs.ops.cli.file.tree.FileTree.Transfer;
@@ -15,8 +17,10 @@ import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -66,10 +70,15 @@ public final class TreeCopy {
    *
    * @param recursive whether a source may be a directory
    * @param force whether to replace a target file that differs
+   * @param exactTarget whether an existing directory is the copy itself, and not its parent
    */
-  public record Options(boolean recursive, boolean force, int threads) {}
+  public record Options(boolean recursive, boolean force, boolean exactTarget, int threads) {}
 
-  private record Task(Entry source, String target, @Nullable Entry existing) {}
+  private record Task(Entry source, String target, @Nullable Entry existing) {
+    List<String> paths() {
+      return List.of(source.path(), target);
+    }
+  }
 
   /**
    * Whether the target is taken for an earlier copy on its names alone, which is too weak a reason
@@ -110,20 +119,25 @@ public final class TreeCopy {
     if (sources.contains("") || typedTarget.isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, "a path must not be empty");
     }
+    if (options.exactTarget() && sources.size() > 1) {
+      throw new CommandFailure(ExitCode.USAGE, "--no-target-directory takes one source");
+    }
     requireDistinctNames(
         sources.stream().map(each -> ClusterPath.name(from.absolute(each))).toList());
     String target = to.absolute(typedTarget);
     TemporaryNames names = new TemporaryNames(from.absolute(sources.get(0)), target);
     Entry existing = to.find(target);
     boolean directory = existing != null && existing.kind() == Kind.DIRECTORY;
-    boolean into = sources.size() > 1 || namesDirectory(typedTarget);
+    boolean into = !options.exactTarget() && (sources.size() > 1 || namesDirectory(typedTarget));
     if (into && !directory) {
       throw existing == null
           ? new CommandFailure(ExitCode.NOT_FOUND, "no such directory: " + target)
           : new CommandFailure(ExitCode.USAGE, target + " is not a directory");
     }
     for (String typed : sources) {
-      failures.attempt(() -> planSource(typed, target, existing, into, names));
+      failures.attempt(
+          List.of(from.absolute(typed), target),
+          () -> planSource(typed, target, existing, into, names));
     }
     if (!tasks.isEmpty()) {
       to.deleteAll(directory ? target : ClusterPath.parent(target), names.prefix(), names.marker());
@@ -133,7 +147,8 @@ public final class TreeCopy {
       to.deleteAll(target, names.prefix(), names.prefix());
     }
     for (Map.Entry<String, String> each : entered) {
-      failures.attempt(() -> to.metadata().leaveDirectory(each.getKey(), each.getValue()));
+      failures.attempt(
+          each.getValue(), () -> to.metadata().leaveDirectory(each.getKey(), each.getValue()));
     }
     if (failures.count() == 0 || copied.get() + unchanged.get() > 0) {
       output.print(totals());
@@ -161,6 +176,7 @@ public final class TreeCopy {
     boolean inside =
         existing != null
             && existing.kind() == Kind.DIRECTORY
+            && !options.exactTarget()
             && !(tree && (contents || (!into && isEarlierCopy(source, target, names))));
     String path = inside ? ClusterPath.child(target, source.name()) : target;
     if (from.equals(to)
@@ -170,34 +186,69 @@ public final class TreeCopy {
     }
     if (tree && existing == null) {
       to.makeDirectory(target, names.marker());
+      markAsCopy(target, names);
     }
     plan(source, path, to.find(path), names);
   }
 
   /**
+   * A copy within one tree gets no lasting mark, so that a changed source goes inside, as for cp.
+   */
+  private void markAsCopy(String target, TemporaryNames names) throws IOException {
+    if (!from.equals(to)) {
+      to.markAsCopy(target, names.id());
+    }
+  }
+
+  /**
    * A second {@code cp -r DIR NEW} would create NEW/DIR. To be repeatable, this copy recognizes its
-   * own target: by the marker if it is incomplete, and otherwise by the names in it.
+   * own target: by the marker file if it is incomplete, by a lasting mark, or by the names in it.
    */
   private boolean isEarlierCopy(Entry source, String target, TemporaryNames names)
       throws IOException {
-    boolean earlier = to.find(ClusterPath.child(target, names.marker())) != null;
-    if (!earlier) {
-      Set<String> present = namesIn(to, target);
-      earlier =
-          !present.isEmpty()
-              && !present.equals(Set.of(source.name()))
-              && present.equals(namesIn(from, source.path()));
-      recognizedByNames = earlier;
+    if (to.find(ClusterPath.child(target, names.marker())) != null) {
+      markAsCopy(target, names);
+    } else if (!to.isMarkedAsCopy(target, names.id())) {
+      recognizedByNames = hasSameNames(source, target);
+      if (!recognizedByNames) {
+        return false;
+      }
     }
-    if (earlier) {
-      say.accept("continuing the earlier copy of " + source.path() + " at " + target);
+    say.accept("continuing the earlier copy of " + source.path() + " at " + target);
+    return true;
+  }
+
+  /** Warns if only some names are the same, because the source may have changed since its copy. */
+  private boolean hasSameNames(Entry source, String target) throws IOException {
+    Set<String> present;
+    try {
+      present = namesIn(to, target);
+    } catch (PermissionDenied | AccessDeniedException unlisted) {
+      return false;
     }
-    return earlier;
+    if (present.isEmpty() || present.equals(Set.of(source.name()))) {
+      return false;
+    }
+    Set<String> wanted = namesIn(from, source.path());
+    if (present.equals(wanted)) {
+      return true;
+    }
+    if (!present.contains(source.name()) && !Collections.disjoint(present, wanted)) {
+      say.accept(
+          "warning: "
+              + target
+              + " may be an earlier copy of "
+              + source.path()
+              + ", but the new copy goes to "
+              + ClusterPath.child(target, source.name())
+              + "; add -T to update the earlier one instead");
+    }
+    return false;
   }
 
   private static Set<String> namesIn(FileTree tree, String directory) throws IOException {
     return tree.list(directory).stream()
-        .filter(each -> each.kind() != Kind.SPECIAL && !TemporaryNames.isTemporary(each.name()))
+        .filter(each -> each.kind() != Kind.SPECIAL && !TemporaryUpload.isTemporary(each.name()))
         .map(Entry::name)
         .collect(Collectors.toSet());
   }
@@ -234,12 +285,15 @@ public final class TreeCopy {
     List<Entry> entries = from.list(source.path());
     to.metadata()
         .enterDirectory(
-            source.path(), target, present.keySet().stream().allMatch(TemporaryNames::isTemporary));
+            source.path(),
+            target,
+            present.keySet().stream().allMatch(TemporaryUpload::isTemporary));
     directories++;
     for (Entry each : entries) {
-      if (!TemporaryNames.isTemporary(each.name())) {
+      if (!TemporaryUpload.isTemporary(each.name())) {
         String path = ClusterPath.child(target, each.name());
-        failures.attempt(() -> plan(each, path, present.get(each.name()), names));
+        failures.attempt(
+            List.of(each.path(), path), () -> plan(each, path, present.get(each.name()), names));
       }
     }
     entered.add(Map.entry(source.path(), target));
@@ -254,13 +308,15 @@ public final class TreeCopy {
       for (Task each : tasks) {
         started.add(
             threads.submit(
-                () -> failures.attempt(() -> copyOrDefer(each, names, progress, overQuota))));
+                () ->
+                    failures.attempt(
+                        each.paths(), () -> copyOrDefer(each, names, progress, overQuota))));
       }
       for (Future<?> each : started) {
         each.get();
       }
       for (Task each : overQuota) {
-        failures.attempt(() -> copy(each, names, progress));
+        failures.attempt(each.paths(), () -> copy(each, names, progress));
       }
     } catch (ExecutionException failed) {
       throw new IllegalStateException("a file could not be copied", failed.getCause());
@@ -307,7 +363,7 @@ public final class TreeCopy {
           task.target()
               + " exists and differs from "
               + source.path()
-              + "; to update this directory, write the source as DIR/. and add --force; to copy"
+              + "; to update this directory, add -T and --force; to copy"
               + " into it, end the target with a slash");
     }
     if (existing != null && !options.force()) {
@@ -319,6 +375,9 @@ public final class TreeCopy {
               + "; add --force to replace it");
     }
     to.write(new Transfer(from, source, task.target(), names.next(), existing != null), progress);
+    if (source.kind() == Kind.FILE && !source.detail().isEmpty() && !from.equals(to)) {
+      say.accept(source.detail());
+    }
     copied.incrementAndGet();
     copiedBytes.addAndGet(source.bytes());
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.cli.command.PathFailures;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,8 @@ class UsageTest {
       fs.create(each);
     }
     List<String> seen = new ArrayList<>();
-    Usage usage = Usage.of(fs, fs.stat("/t"), file -> seen.add(file.path()));
+    Usage usage = new Usage(file -> seen.add(file.path()), new PathFailures());
+    usage.add(fs, fs.stat("/t"));
     assertEquals(List.of("/t/c/x/3", "/t/b/x/2", "/t/a/1"), seen);
     assertEquals(3, usage.files());
     assertEquals(6, usage.directories());

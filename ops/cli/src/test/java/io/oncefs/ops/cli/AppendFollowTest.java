@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -184,7 +185,10 @@ class AppendFollowTest {
     write("app.log", "line\n");
     String log = directory + "/app.log";
 
-    cluster.exits(3, "append", "/bad", "--follow", log + ".absent");
+    cluster.exits(3, "append", "/bad", "--once", "--follow", log + ".absent");
+    cluster.exits(3, "append", "/bad", "--once", "--follow", directory + "/*.absent");
+    cluster.exits(2, "append", "/bad", "--follow", directory + "/**/app.log");
+    cluster.exits(2, "append", "/bad", "--follow", directory + "/[");
     cluster.exits(2, "append", "/bad", "--follow", directory.toString());
     cluster.exits(2, "append", "/bad", "--follow", log, "--writer", "w", "--sequence", "1");
     cluster.exits(2, "append", "/bad", log, "--once");
@@ -192,5 +196,62 @@ class AppendFollowTest {
     cluster.exits(2, "append", "/bad", "--follow", log, "--rotated-dir", log);
 
     assertFalse(cluster.fs().exists("/bad"));
+  }
+
+  private CommandResult shipAll(int exit, String path, String glob) {
+    return cluster.exits(exit, "append", path, "-q", "--once", "--follow", directory + "/" + glob);
+  }
+
+  @Test
+  void aGlobContinuesAPlainPathAndShipsTheCopiesOfLateLogsOnly() throws IOException {
+    write("app.log", "app 1\n");
+    ship("/glob");
+    write("db.log.1", "from before the first run\n");
+    write("db.log", "db 1\n");
+    write(".hidden.log", "hidden\n");
+    assertEquals(new CommandResult(0, "", ""), shipAll(0, "/glob", "*.log"));
+    write("late.log.1", "late 1\n");
+    write("late.log", "late 2\n");
+    shipAll(0, "/glob", "*.log");
+    assertEquals("app 1\ndb 1\nlate 1\nlate 2\n", cluster.read("/glob"));
+  }
+
+  @Test
+  void aFileThatAGlobMatchesUnderAnotherNameIsShippedOnce() throws IOException {
+    write("app.log", "app 1\n");
+    write("job-2027-01-31.log", "job 1\n");
+    Files.createSymbolicLink(directory.resolve("current.log"), Path.of("job-2027-01-31.log"));
+    shipAll(0, "/names", "*.log");
+    Files.move(directory.resolve("app.log"), directory.resolve("app-2027-01-31.log"));
+    write("app-2027-01-31.log", "app 2\n");
+    shipAll(0, "/names", "*.log");
+    write("app.log", "app 3\n");
+    shipAll(0, "/names", "*.log");
+    Files.move(directory.resolve("app.log"), directory.resolve("app.1.log"));
+    assertTrue(shipAll(1, "/names", "*.log").err().contains("app.1.log is not followed"));
+    assertEquals("app 1\njob 1\napp 2\napp 3\n", cluster.read("/names"));
+  }
+
+  @Test
+  void aLineThatIsLongerThanARecordIsNotInterruptedByAnotherLog() throws IOException {
+    String line = "x".repeat(200_000) + "\n";
+    cluster.exits(0, "touch", "/long", "--chunk-size", "64K");
+    write("a.log", line);
+    write("b.log", "b 1\n");
+    shipAll(0, "/long", "*.log");
+    assertEquals(line + "b 1\n", cluster.read("/long"));
+  }
+
+  @Test
+  void aLineThatCannotBeCompletedIsEndedOnceBeforeAnotherLog() throws IOException {
+    String part = "x".repeat(1 << 16);
+    cluster.exits(0, "touch", "/part", "--chunk-size", "64K");
+    write("b.log", part);
+    shipAll(0, "/part", "*.log");
+    for (String each : List.of("a 1\n", "a 2\n")) {
+      write("a.log", each);
+      shipAll(0, "/part", "*.log");
+    }
+    assertEquals(part + "\na 1\na 2\n", cluster.read("/part"));
   }
 }

@@ -9,6 +9,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Output;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.RowPrinter;
@@ -16,24 +17,31 @@ import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.CreateOptions;
 import io.oncefs.ops.cli.file.follow.CopyMode;
-import io.oncefs.ops.cli.file.follow.LogDirectory;
-import io.oncefs.ops.cli.file.follow.LogShipper;
+import io.oncefs.ops.cli.file.follow.LogFollower;
+import io.oncefs.ops.cli.file.follow.LogGlob;
+import io.oncefs.ops.cli.file.follow.Shipment;
 import io.oncefs.ops.cli.file.transfer.AppendFeed;
 import io.oncefs.ops.cli.file.transfer.AppendReport;
 import io.oncefs.ops.cli.file.transfer.LineRecords;
 import io.oncefs.ops.cli.file.transfer.SequencedSender;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.text.Counted;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +59,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "date | oncefs append /log",
       "oncefs append /log events.txt --lines --writer me --sequence 1",
-      "oncefs append /logs/app --follow /var/log/app.log"
+      "oncefs append /logs/app --follow /var/log/app.log",
+      "oncefs append /logs/all --follow '/var/log/app/*.log' --quiet"
     })
 public final class AppendCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -96,13 +105,21 @@ public final class AppendCommand implements Callable<Integer> {
       description =
           "Keep appending the complete lines of this local log as it grows, also after it is"
               + " rotated or truncated. A restart continues where the last run ended. The default"
-              + " writer is named after this host and the log's path.")
+              + " writer is named after this host and the log's path. LOG may be a quoted glob, and"
+              + " need not exist yet.")
   private @Nullable Path log;
 
   @Option(
       names = "--once",
-      description = "With --follow, exit at the end of the log; with 1 if lines may be missing.")
+      description =
+          "With --follow, exit at the end of the log; with 1 if lines may be missing, and with 3 if"
+              + " there is no log.")
   private boolean once;
+
+  @Option(
+      names = {"-q", "--quiet"},
+      description = "Print only warnings and errors.")
+  private boolean quiet;
 
   @Option(
       names = "--rotated-dir",
@@ -169,7 +186,7 @@ public final class AppendCommand implements Callable<Integer> {
       byte[] first = records == null ? readSingleRecord(in) : records.next();
       try (OnceFs fs = cluster.connectToCreate();
           Appender appender = open(fs);
-          RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
+          RowPrinter rows = acknowledgements()) {
         printAll(AppendFeed.start(prepend(first, records), sender(appender)), rows);
       }
     }
@@ -179,25 +196,38 @@ public final class AppendCommand implements Callable<Integer> {
   private void follow(Path file) throws IOException, CommandFailure, InterruptedException {
     if (sequence != null || !local.equals(Streams.STANDARD)) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--follow cannot be combined with --sequence or FILE");
+          ExitCode.USAGE,
+          "--follow cannot be combined with --sequence or FILE; quote a glob for the shell");
     }
     for (Path each : rotatedDirectories) {
       if (Files.exists(each) && !Files.isDirectory(each)) {
         throw new CommandFailure(ExitCode.USAGE, "local " + each + " is not a directory");
       }
     }
-    LogDirectory directory = new LogDirectory(file, rotatedDirectories);
-    // After logrotate's nocreate, there is no log until the program writes again.
-    boolean rotatedAway = Files.notExists(file) && directory.hasCopies();
-    if (!rotatedAway && !Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
-      throw new CommandFailure(ExitCode.USAGE, "local " + file + " is not a regular file");
+    LogGlob logs = new LogGlob(file, rotatedDirectories);
+    if (once && !logs.matchesAnything()) {
+      throw new NoSuchFileException(file.toString());
     }
     try (OnceFs fs = cluster.connectToCreate();
-        RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
+        RowPrinter rows = acknowledgements()) {
       prepare(fs);
       CopyMode mode = copies == null ? CopyMode.AUTO : copies;
-      new LogShipper(fs, path, writer, directory, mode, options::say).run(once, rows);
+      Clock clock = new RealHost(new HaltOnFault()).clock();
+      Consumer<String> progress = quiet ? message -> {} : options::say;
+      Shipment shipment =
+          new Shipment(fs, path, writer, mode, once, clock::wallMillis, progress, options::say);
+      try (LogFollower follower = new LogFollower(shipment, logs, rows)) {
+        follower.run();
+      }
     }
+  }
+
+  private RowPrinter acknowledgements() {
+    Output output =
+        quiet
+            ? new Output(Output.Format.plain, new PrintWriter(Writer.nullWriter()))
+            : options.output();
+    return output.rows("sequence", "offset", "length", "duplicate");
   }
 
   private static AppendFeed.Records prepend(byte @Nullable [] first, @Nullable LineRecords rest) {

@@ -24,8 +24,11 @@ import org.jspecify.annotations.Nullable;
  * {@code app.log.1} and {@code app-2027-01-31.log} do. A name like {@code app-2.log} may be the log
  * of another process.
  */
-public final class LogDirectory {
+final class LogDirectory {
   private static final Pattern ARCHIVE = Pattern.compile("old(dir|logs)?|archive[ds]?|rotated");
+  private static final Pattern SUFFIX = Pattern.compile("[._-]\\d[\\dT:._-]*|\\.old|\\.tmp");
+  private static final Pattern INFIX =
+      Pattern.compile("[._-]\\d{4}[._-]?\\d{2}[._-]?\\d{2}[\\dT:._-]*");
   private static final Pattern NUMBER = Pattern.compile("\\.\\d{1,5}");
   private static final Pattern DATE = Pattern.compile("[._-](19|20)\\d\\d.*");
   private static final Pattern DIGITS = Pattern.compile("\\d+");
@@ -74,18 +77,40 @@ public final class LogDirectory {
    * @param others directories with rotated copies. The log's own directory is always searched, and
    *     so is one in it with a name like {@code old} or {@code archive}.
    */
-  public LogDirectory(Path log, List<Path> others) {
+  LogDirectory(Path log, List<Path> others) {
     this.log = log;
     this.others = List.copyOf(others);
     String name = String.valueOf(log.getFileName());
-    int dot = name.lastIndexOf('.') > 0 ? name.lastIndexOf('.') : name.length();
+    int dot = extensionStart(name);
     this.rotated =
         Pattern.compile(
             Pattern.quote(name)
-                + "([._-]\\d[\\dT:._-]*|\\.old|\\.tmp)|"
+                + "("
+                + SUFFIX
+                + ")|"
                 + Pattern.quote(name.substring(0, dot))
-                + "([._-]\\d{4}[._-]?\\d{2}[._-]?\\d{2}[\\dT:._-]*)"
+                + "("
+                + INFIX
+                + ")"
                 + Pattern.quote(name.substring(dot)));
+  }
+
+  private static int extensionStart(String name) {
+    return name.lastIndexOf('.') > 0 ? name.lastIndexOf('.') : name.length();
+  }
+
+  /** Returns the names of the logs that an uncompressed file with this name would be a copy of. */
+  static List<String> logNamesOf(String copy) {
+    List<String> names = new ArrayList<>();
+    int dot = extensionStart(copy);
+    for (int i = 1; i < copy.length(); i++) {
+      if (SUFFIX.matcher(copy).region(i, copy.length()).matches()) {
+        names.add(copy.substring(0, i));
+      } else if (i < dot && INFIX.matcher(copy).region(i, dot).matches()) {
+        names.add(copy.substring(0, i) + copy.substring(dot));
+      }
+    }
+    return names;
   }
 
   Path path() {
@@ -98,12 +123,15 @@ public final class LogDirectory {
   }
 
   /** Whether the log has any rotated copy. */
-  public boolean hasCopies() throws IOException {
-    return Files.isDirectory(log.resolveSibling(".")) && !copies().isEmpty();
+  boolean hasCopies() throws IOException {
+    return !copies().isEmpty();
   }
 
   /** Returns the copies, oldest first. A listing during a rotation may miss some. */
   List<Copy> copies() throws IOException {
+    if (!Files.isDirectory(log.resolveSibling("."))) {
+      return List.of();
+    }
     Set<Path> directories = new LinkedHashSet<>();
     List<Copy> copies = new ArrayList<>();
     Path own = log.resolveSibling(".").toRealPath();

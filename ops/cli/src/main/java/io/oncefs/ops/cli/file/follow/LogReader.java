@@ -105,6 +105,12 @@ final class LogReader implements Closeable {
     return watermark;
   }
 
+  /** Whether the position is in the middle of a line. */
+  boolean isInsideLine() {
+    byte[] tail = shipped.tail();
+    return tail.length > 0 && tail[tail.length - 1] != '\n';
+  }
+
   /** Whether the last poll returned nothing only because a rotation may be in progress. */
   boolean isWaiting() {
     return waiting;

@@ -1,46 +1,30 @@
 package io.oncefs.ops.cli.file.follow;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
-import io.oncefs.client.AppenderStopped;
-import io.oncefs.client.DeadlineExceeded;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
-import io.oncefs.client.OutcomeUnknown;
 import io.oncefs.client.ReadChannel;
 import io.oncefs.client.RecordTrimmed;
 import io.oncefs.client.Resolution;
 import io.oncefs.client.SequenceReused;
 import io.oncefs.client.Trimmed;
-import io.oncefs.client.Unavailable;
-import io.oncefs.common.Limits;
-import io.oncefs.common.Printable;
-import io.oncefs.ops.cli.command.CommandFailure;
-import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.RowPrinter;
 import io.oncefs.ops.cli.file.follow.LogDirectory.Copy;
 import io.oncefs.ops.cli.file.follow.LogFile.Listed;
-import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.Upload;
-import io.oncefs.runtime.Clock;
-import io.oncefs.runtime.real.HaltOnFault;
-import io.oncefs.runtime.real.RealHost;
-import io.oncefs.runtime.real.Threads;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * the {@link LogPosition} in the writer's last sequence, after comparing the last shipped bytes
  * with the local files. A second writer holds the {@link Watermark}.
  */
-public final class LogShipper {
-  private static final Duration POLL = Duration.ofMillis(200);
+final class LogShipper implements Closeable {
   private static final int IDLE_POLLS_MAX = 5;
 
   /** A lower sequence is a count of ordinary appends, not the time of a first run. */
@@ -58,107 +41,124 @@ public final class LogShipper {
   /** The most records that are read back to recognize the local file. */
   private static final int FINGERPRINT_RECORDS_MAX = 32;
 
-  private static final String WATERMARK_SUFFIX = "#rotation";
-
+  private final Shipment shipment;
   private final OnceFs fs;
   private final String path;
   private final String writer;
   private final LogDirectory log;
-  private final CopyMode mode;
-  private final Consumer<String> say;
-  private final Clock clock = new RealHost(new HaltOnFault()).clock();
-  private long gaps;
+  private final int recordBytes;
+  private final RetryingAppender sender;
+  private final RetryingAppender watermarks;
+  private final LogReader reader;
+
+  /** The log as the last poll found it, if that poll had nothing to do. */
+  private @Nullable Listed idleLog;
+
+  private boolean idle;
 
   /**
-   * Prepares to ship a log.
+   * Opens the writers, and finds the position.
    *
-   * @param writer the writer's name; null for one that is derived from this host and the log's path
+   * @param skipped selects the rotated copies that are left out if this is the log's first run
+   * @param gaps receives a message whenever lines may be missing
    */
-  public LogShipper(
-      OnceFs fs,
-      String path,
-      @Nullable String writer,
+  LogShipper(
+      Shipment shipment,
+      String writer,
       LogDirectory log,
-      CopyMode mode,
-      Consumer<String> say)
+      Predicate<Path> skipped,
+      Consumer<String> gaps)
       throws IOException {
-    this.fs = fs;
-    this.path = path;
-    this.writer = writer == null ? defaultWriter(log.path()) : writer;
-    this.mode = mode;
+    this.shipment = shipment;
+    this.fs = shipment.fs();
+    this.path = shipment.path();
+    this.writer = writer;
     this.log = log;
-    this.say = say;
-  }
-
-  private static String defaultWriter(Path log) throws IOException {
-    // The kernel knows the name even if it does not resolve.
-    Path kernel = Path.of("/proc/sys/kernel/hostname");
-    String host =
-        Files.exists(kernel)
-            ? Files.readString(kernel).strip()
-            : InetAddress.getLocalHost().getHostName();
-    // Resolve the directory, so that every spelling of it gives the same name. The log itself may
-    // be a link that changes.
-    Path real = log.resolveSibling(".").toRealPath().resolve(log.getFileName());
-    String name = Printable.of("follow:" + host + ":" + real);
-    return shorten(name);
-  }
-
-  /** Replaces a name that is too long with its hash, but keeps the user that it belongs to. */
-  private static String shorten(String name) {
-    if (name.getBytes(UTF_8).length <= Limits.WRITER_NAME_BYTES_MAX) {
-      return name;
+    this.recordBytes = Upload.recordBytes(fs.stat(path));
+    List<Closeable> opened = new ArrayList<>();
+    try {
+      this.sender = new RetryingAppender(shipment, writer);
+      opened.add(sender);
+      this.watermarks = new RetryingAppender(shipment, WriterNames.watermarks(writer));
+      opened.add(watermarks);
+      this.reader = resume(sender.current(), watermarks.current(), skipped, gaps);
+    } catch (IOException failed) {
+      try {
+        closeAll(opened);
+      } catch (IOException also) {
+        failed.addSuppressed(also);
+      }
+      throw failed;
     }
-    MessageDigest digest = Streams.sha256();
-    digest.update(name.getBytes(UTF_8));
-    String user = name.startsWith("@") ? name.substring(0, name.indexOf('/') + 1) : "";
-    return user + "follow:" + Streams.hex(digest);
   }
 
-  /**
-   * Ships the log, and prints each acknowledgement.
-   *
-   * @param once whether to return at the end of the log, instead of waiting for more
-   * @throws CommandFailure at the end of the log, if lines may be missing
-   */
-  public void run(boolean once, RowPrinter rows)
-      throws IOException, InterruptedException, CommandFailure {
-    try (Sender sender = new Sender(writer, once);
-        Sender watermarks = new Sender(shorten(writer + WATERMARK_SUFFIX), once);
-        LogReader reader = resume(sender.appender, watermarks.appender, once)) {
-      int recordBytes = Upload.recordBytes(fs.stat(path));
-      while (true) {
-        byte[] lines = reader.poll(recordBytes);
-        if (reader.watermark().sequence() > watermarks.appender.lastSequence()) {
-          watermarks.append(reader.watermark().sequence(), new byte[0]);
-        }
-        if (lines.length > 0) {
-          AppendResult result = sender.append(reader.position().sequence(), lines);
-          rows.row(result.sequence(), result.offset(), result.length(), result.duplicate());
-          rows.requireWritten();
-        } else if (once && !reader.isWaiting()) {
-          break;
-        } else {
-          Threads.pause(POLL);
-        }
+  /** Returns the next lines, or no bytes if there are none. The caller must {@link #ship} them. */
+  byte[] poll() throws IOException, InterruptedException {
+    idleLog = log.log();
+    byte[] lines = reader.poll(recordBytes);
+    idle = lines.length == 0 && !reader.isWaiting();
+    if (reader.watermark().sequence() > watermarks.current().lastSequence()) {
+      watermarks.append(reader.watermark().sequence(), new byte[0]);
+    }
+    return lines;
+  }
+
+  /** Appends the lines of the last poll. */
+  AppendResult ship(byte[] lines) throws IOException, InterruptedException {
+    return sender.append(reader.position().sequence(), lines);
+  }
+
+  /** Whether the last poll returned nothing only because a rotation may be in progress. */
+  boolean isWaiting() {
+    return reader.isWaiting();
+  }
+
+  /** Whether the last poll had nothing to do, and the log has not changed since. */
+  boolean isIdle() throws IOException {
+    return idle && Objects.equals(idleLog, log.log());
+  }
+
+  /** Whether the last record has no newline, and {@link #endLine} has not added one. */
+  boolean hasIncompleteLine() throws IOException, InterruptedException {
+    if (!reader.isInsideLine()) {
+      return false;
+    }
+    try (RetryingAppender newlines = openNewlines()) {
+      return newlines.current().lastSequence() < sender.current().lastSequence();
+    }
+  }
+
+  /** Appends a newline after the last record, at most once for each record. */
+  void endLine() throws IOException, InterruptedException {
+    try (RetryingAppender newlines = openNewlines()) {
+      newlines.append(sender.current().lastSequence(), new byte[] {'\n'});
+    }
+  }
+
+  private RetryingAppender openNewlines() throws OnceFsException, InterruptedException {
+    while (true) {
+      try {
+        return new RetryingAppender(shipment, WriterNames.newlines(writer));
+      } catch (OnceFsException failed) {
+        shipment.awaitRetry(failed);
       }
     }
-    if (gaps > 0) {
-      throw new CommandFailure(
-          ExitCode.FAILED,
-          "lines of " + log.path() + " may be missing from " + path + "; the rest was shipped",
-          "keep more rotated copies, or name their directory with --rotated-dir");
-    }
   }
 
-  private LogReader resume(Appender appender, Appender watermarks, boolean once)
+  private LogReader resume(
+      Appender appender, Appender watermarks, Predicate<Path> skipped, Consumer<String> gaps)
       throws IOException {
     Watermark watermark = Watermark.ofSequence(watermarks.lastSequence());
     if (appender.lastSequence() == 0) {
       watermark =
-          watermark.next(log.copies().stream().mapToLong(Copy::modifiedMillis).max().orElse(0));
+          watermark.next(
+              log.copies().stream()
+                  .filter(each -> skipped.test(each.file().path()))
+                  .mapToLong(Copy::modifiedMillis)
+                  .max()
+                  .orElse(0));
       watermarks.append(watermark.sequence(), new byte[0]);
-      appender.append(new LogPosition(0, clock.wallMillis()).sequence(), new byte[0]);
+      appender.append(new LogPosition(0, shipment.clock().getAsLong()).sequence(), new byte[0]);
     }
     LogPosition last = LogPosition.ofSequence(appender.lastSequence());
     if (last.generation() == 0 && last.offset() < START_MILLIS_MIN) {
@@ -173,18 +173,16 @@ public final class LogShipper {
     } else if (watermark.generation() < last.generation()) {
       watermark = new Watermark(last.generation(), estimateWatermark(shipped));
     }
-    say.accept("following " + log.path() + " from byte " + shipped.end() + " as writer " + writer);
+    shipment
+        .progress()
+        .accept("following " + log.path() + " from byte " + shipped.end() + " as writer " + writer);
     return new LogReader(
         log,
         last.generation(),
         shipped,
         watermark,
-        new LogReader.Options(mode, once ? 0 : IDLE_POLLS_MAX, clock::wallMillis, this::reportGap));
-  }
-
-  private void reportGap(String message) {
-    gaps++;
-    say.accept("warning: lines may be missing: " + message);
+        new LogReader.Options(
+            shipment.mode(), shipment.once() ? 0 : IDLE_POLLS_MAX, shipment.clock(), gaps));
   }
 
   /**
@@ -259,10 +257,12 @@ public final class LogShipper {
       return findLocally(appender, position, lastLength);
     }
     if (shipped.length == 0 && position.offset() > 0) {
-      say.accept(
-          "the last shipped lines are no longer in "
-              + path
-              + ", so a rotation since the last run is noticed only if the log is shorter");
+      shipment
+          .warnings()
+          .accept(
+              "the last shipped lines are no longer in "
+                  + path
+                  + ", so a rotation since the last run is noticed only if the log is shorter");
     }
     return shipped;
   }
@@ -293,51 +293,23 @@ public final class LogShipper {
     return new byte[] {(byte) 0xFF};
   }
 
-  /** An appender that is reopened for as long as the cluster is unavailable. */
-  private final class Sender implements Closeable {
-    private final String name;
-    private final boolean once;
-    private Appender appender;
+  @Override
+  public void close() throws IOException {
+    closeAll(List.of(reader, watermarks, sender));
+  }
 
-    Sender(String name, boolean once) throws OnceFsException {
-      this.name = name;
-      this.once = once;
-      this.appender = open();
-    }
-
-    private Appender open() throws OnceFsException {
-      return fs.appender(path).writer(name).open();
-    }
-
-    private void reopen() throws OnceFsException {
+  /** Closes everything, and then throws the first failure. */
+  static void closeAll(Collection<? extends Closeable> all) throws IOException {
+    IOException first = null;
+    for (Closeable each : all) {
       try {
-        appender.close();
-      } catch (OnceFsException reported) {
-        // It has stopped, and the record is about to be sent again.
-      }
-      appender = open();
-    }
-
-    AppendResult append(long sequence, byte[] lines) throws OnceFsException, InterruptedException {
-      for (boolean first = true; ; first = false) {
-        try {
-          if (!first) {
-            reopen();
-          }
-          return appender.append(sequence, lines);
-        } catch (Unavailable | OutcomeUnknown | AppenderStopped | DeadlineExceeded failed) {
-          if (once) {
-            throw failed;
-          }
-          say.accept("trying again: " + failed.getMessage());
-          Threads.pause(POLL);
-        }
+        each.close();
+      } catch (IOException failed) {
+        first = first == null ? failed : first;
       }
     }
-
-    @Override
-    public void close() throws OnceFsException {
-      appender.close();
+    if (first != null) {
+      throw first;
     }
   }
 }

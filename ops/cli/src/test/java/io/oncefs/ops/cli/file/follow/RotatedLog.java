@@ -49,8 +49,12 @@ final class RotatedLog implements Closeable {
     void beforeTruncation() throws IOException;
   }
 
+  static final long START_MILLIS = 1_800_000_000_000L;
+
   final Path log;
-  long millis = 1_800_000_000_000L;
+  long millis;
+
+  private final String name;
 
   private final Setup setup;
   private final Path archive;
@@ -63,8 +67,14 @@ final class RotatedLog implements Closeable {
   private int rotations;
 
   RotatedLog(Path directory, Setup setup) throws IOException {
+    this(directory, "app.log", setup, START_MILLIS);
+  }
+
+  RotatedLog(Path directory, String name, Setup setup, long millis) throws IOException {
+    this.name = name;
+    this.millis = millis;
     this.setup = setup;
-    this.log = directory.resolve("app.log");
+    this.log = directory.resolve(name);
     this.archive = Files.createDirectories(setup.olddir() ? directory.resolve("old") : directory);
     reopen();
   }
@@ -102,15 +112,15 @@ final class RotatedLog implements Closeable {
     }
     for (int i = copies.size() - 1; i >= 0 && !setup.dateext(); i--) {
       String suffix = copies.get(i).toString().endsWith(".gz") ? ".gz" : "";
-      copies.set(i, Files.move(copies.get(i), archive.resolve("app.log." + (i + 2) + suffix)));
+      copies.set(i, Files.move(copies.get(i), archive.resolve(name + "." + (i + 2) + suffix)));
     }
     Path copy =
-        archive.resolve(setup.dateext() ? "app.log-" + (20270101 + rotations++) : "app.log.1");
+        archive.resolve(setup.dateext() ? name + "-" + (20270101 + rotations++) : name + ".1");
     copies.add(0, copy);
     switch (mode) {
       case CREATE, NOCREATE -> renameLog(copy, mode == Mode.CREATE, pauses);
       case RENAMECOPY -> {
-        Path temporary = log.resolveSibling("app.log.tmp");
+        Path temporary = log.resolveSibling(name + ".tmp");
         renameLog(temporary, false, pauses);
         copy(temporary, copy, pauses::mayNotWrite);
         pauses.mayNotWrite();

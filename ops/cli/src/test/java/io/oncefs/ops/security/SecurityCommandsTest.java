@@ -191,7 +191,7 @@ class SecurityCommandsTest {
     String asFay = " -Doncefs.tls.dir=" + CLUSTER.issue(Role.CLIENT, "fay");
     SecureCluster.write(CLUSTER.admin, "/public/f", "text");
     CLUSTER.give("/dropbox", "alice", mode("733"));
-    run(0, "cp /public/f /dropbox" + asFay);
+    run(0, "cp /public/f /dropbox/" + asFay);
     run(0, "cp -r /public /dropbox" + asFay);
     assertEquals("text", SecureCluster.read(CLUSTER.admin, "/dropbox/public/f"));
   }

@@ -1,5 +1,7 @@
 package io.oncefs.ops.cli.file;
 
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.NotADirectory;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
@@ -138,17 +140,18 @@ public final class ClusterOptions implements MastersOrigin {
 
   private OnceFs connect(boolean creates) throws CommandFailure {
     OnceFs fs = checkedSettings(Section.CLIENT).connect(this::reportStall);
-    try {
-      for (String typed : UriMasters.typedPaths(command)) {
-        if (ClusterPath.namesDirectory(typed)) {
-          requireDirectory(fs, ClusterPath.normalize(typed), creates);
-        }
-      }
-      return fs;
-    } catch (OnceFsException refused) {
-      fs.close();
-      throw FailureMapper.of(refused);
+    for (String typed : UriMasters.typedPaths(command)) {
+  String path = ClusterPath.normalize(typed);
+  try {
+    if (ClusterPath.namesDirectory(typed)) {
+      requireDirectory(fs, path, creates);
     }
+  } catch (OnceFsException refused) {
+    fs.close();
+    throw FailureMapper.of(refused, List.of(path));
+  }
+}
+return fs;
   }
 
   private static void requireDirectory(OnceFs fs, String path, boolean mustExist)
@@ -156,7 +159,11 @@ public final class ClusterOptions implements MastersOrigin {
     try {
       // Unlike stat, a listing fails on a file without asking for its length.
       List<FileInfo> unused = fs.list(path, "\uffff", 1);
-    } catch (NotFound absent) {
+    } catch (PermissionDenied unlisted) {
+  if (!fs.stat(path).directory()) {
+    throw new NotADirectory(path + " is a file, not a directory");
+  }
+} catch (NotFound absent) {
       if (mustExist) {
         throw new NotFound(
             "no such directory: " + path + "; the path of a file must not end with a slash");

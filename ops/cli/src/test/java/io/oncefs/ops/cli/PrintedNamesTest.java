@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli;
 
+import io.oncefs.ops.cluster.Await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,8 +24,13 @@ class PrintedNamesTest {
     return exits(0, line + " -o json").json();
   }
 
-  @Test
-  void aMasterHasAnIdAndThreeAddresses() throws IOException {
+  /** The masters' list of servers is up to a second old. */
+private static void awaitListed(String... duties) throws Exception {
+  Await.until("a listed server", Duration.ofMinutes(1),
+      () -> json("server ls").findValuesAsText("duty").stream().anyMatch(List.of(duties)::contains));
+}
+
+@Test void aMasterHasAnIdAndThreeAddresses() throws IOException {
     JsonNode leader = json("raft leader");
     String id = leader.get("id").asText();
     for (String name :
@@ -44,7 +50,8 @@ class PrintedNamesTest {
   }
 
   @Test
-  void aStoreHasAShortIdAndTwoAddresses() throws IOException {
+  void aStoreHasAShortIdAndTwoAddresses() throws Exception {
+awaitListed("IN_SERVICE");
     JsonNode server = json("server ls").get(0);
     String id = server.get("store").asText();
     for (String name :
@@ -54,7 +61,8 @@ class PrintedNamesTest {
           id, json("server maintenance --end --minutes 1w " + name).at("/stores/0").asText());
     }
     exits(0, "server decommission " + id.substring(0, 8));
-    exits(5, "server maintenance --end " + id);
+    awaitListed("LEAVING", "LEFT");
+exits(5, "server maintenance --end " + id);
     exits(0, "server decommission --undo " + id);
     exits(2, "server decommission " + id.charAt(0));
     exits(3, "server decommission " + cluster.masters());

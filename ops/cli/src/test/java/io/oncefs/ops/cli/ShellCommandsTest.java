@@ -287,7 +287,9 @@ class ShellCommandsTest {
     for (String line : List.of("chown -h ann /t", "test -h /t", "touch -h /t")) {
       assertEquals("", cluster.exits(2, line.split(" ", -1)).out(), line);
     }
-    assertEquals(2, CommandResult.run("mkdir", "-m", "700", "/t/private").exit());
+    // The missing file keeps the command from connecting, whatever it makes of -m.
+CommandResult mode = CommandResult.run("mkdir", "-m", "700", "/d", "--config", directory + "/absent");
+assertTrue(mode.err().contains("-m takes the masters"), mode.err());
   }
 
   @Test

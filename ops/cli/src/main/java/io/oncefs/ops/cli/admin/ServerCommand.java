@@ -137,7 +137,7 @@ public final class ServerCommand {
     return Map.of("stores", stores, "duty", duty.name());
   }
 
-  /** Keeps the end of a maintenance from cancelling a decommission. */
+  /** Keeps the end of a maintenance from cancelling a decommission that the leader lists. */
   private static void leaveOutDecommissioned(ClusterOptions cluster, Set<String> stores)
       throws CommandFailure, InterruptedException {
     String first = stores.iterator().next();

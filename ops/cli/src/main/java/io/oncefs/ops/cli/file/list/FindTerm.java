@@ -25,7 +25,7 @@ record FindTerm(Kind kind, String argument) {
     OR("-or", "Either side holds. -o means the same, unless a format follows it."),
     NAME("-name,--name GLOB", "The name matches the pattern."),
     INAME("-iname,--iname GLOB", "The name matches the pattern, ignoring case."),
-    PATH("-path,-wholename GLOB", "The path matches the pattern. Wildcards match slashes too."),
+    PATH("-path GLOB", "The path matches the pattern. Wildcards match slashes too."),
     TYPE("-type,--type f|d", "It is a file (f) or a directory (d)."),
     EMPTY("-empty", "It is an empty file or directory."),
     SIZE("-size,--size SIZE", "It is a file of this size, in bytes or with a unit such as K or G."),

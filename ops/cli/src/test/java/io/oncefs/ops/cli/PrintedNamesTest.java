@@ -1,11 +1,11 @@
 package io.oncefs.ops.cli;
 
-import io.oncefs.ops.cluster.Await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.ops.cli.config.Quantities;
+import io.oncefs.ops.cluster.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,12 +25,17 @@ class PrintedNamesTest {
   }
 
   /** The masters' list of servers is up to a second old. */
-private static void awaitListed(String... duties) throws Exception {
-  Await.until("a listed server", Duration.ofMinutes(1),
-      () -> json("server ls").findValuesAsText("duty").stream().anyMatch(List.of(duties)::contains));
-}
+  private static void awaitListed(String... duties) throws Exception {
+    Await.until(
+        "a listed server",
+        Duration.ofMinutes(1),
+        () ->
+            json("server ls").findValuesAsText("duty").stream()
+                .anyMatch(List.of(duties)::contains));
+  }
 
-@Test void aMasterHasAnIdAndThreeAddresses() throws IOException {
+  @Test
+  void aMasterHasAnIdAndThreeAddresses() throws IOException {
     JsonNode leader = json("raft leader");
     String id = leader.get("id").asText();
     for (String name :
@@ -51,7 +56,7 @@ private static void awaitListed(String... duties) throws Exception {
 
   @Test
   void aStoreHasAShortIdAndTwoAddresses() throws Exception {
-awaitListed("IN_SERVICE");
+    awaitListed("IN_SERVICE");
     JsonNode server = json("server ls").get(0);
     String id = server.get("store").asText();
     for (String name :
@@ -62,7 +67,7 @@ awaitListed("IN_SERVICE");
     }
     exits(0, "server decommission " + id.substring(0, 8));
     awaitListed("LEAVING", "LEFT");
-exits(5, "server maintenance --end " + id);
+    exits(5, "server maintenance --end " + id);
     exits(0, "server decommission --undo " + id);
     exits(2, "server decommission " + id.charAt(0));
     exits(3, "server decommission " + cluster.masters());

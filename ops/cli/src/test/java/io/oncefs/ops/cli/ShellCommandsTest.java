@@ -288,8 +288,9 @@ class ShellCommandsTest {
       assertEquals("", cluster.exits(2, line.split(" ", -1)).out(), line);
     }
     // The missing file keeps the command from connecting, whatever it makes of -m.
-CommandResult mode = CommandResult.run("mkdir", "-m", "700", "/d", "--config", directory + "/absent");
-assertTrue(mode.err().contains("-m takes the masters"), mode.err());
+    CommandResult mode =
+        CommandResult.run("mkdir", "-m", "700", "/d", "--config", directory + "/absent");
+    assertTrue(mode.err().contains("-m takes the masters"), mode.err());
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.oncefs.ops.cli.file;
 
-import io.oncefs.client.PermissionDenied;
-import io.oncefs.client.NotADirectory;
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Unavailable;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.config.MasterList;
@@ -141,17 +141,17 @@ public final class ClusterOptions implements MastersOrigin {
   private OnceFs connect(boolean creates) throws CommandFailure {
     OnceFs fs = checkedSettings(Section.CLIENT).connect(this::reportStall);
     for (String typed : UriMasters.typedPaths(command)) {
-  String path = ClusterPath.normalize(typed);
-  try {
-    if (ClusterPath.namesDirectory(typed)) {
-      requireDirectory(fs, path, creates);
+      String path = ClusterPath.normalize(typed);
+      try {
+        if (ClusterPath.namesDirectory(typed)) {
+          requireDirectory(fs, path, creates);
+        }
+      } catch (OnceFsException refused) {
+        fs.close();
+        throw FailureMapper.of(refused, List.of(path));
+      }
     }
-  } catch (OnceFsException refused) {
-    fs.close();
-    throw FailureMapper.of(refused, List.of(path));
-  }
-}
-return fs;
+    return fs;
   }
 
   private static void requireDirectory(OnceFs fs, String path, boolean mustExist)
@@ -160,10 +160,10 @@ return fs;
       // Unlike stat, a listing fails on a file without asking for its length.
       List<FileInfo> unused = fs.list(path, "\uffff", 1);
     } catch (PermissionDenied unlisted) {
-  if (!fs.stat(path).directory()) {
-    throw new NotADirectory(path + " is a file, not a directory");
-  }
-} catch (NotFound absent) {
+      if (!fs.stat(path).directory()) {
+        throw new NotADirectory(path + " is a file, not a directory");
+      }
+    } catch (NotFound absent) {
       if (mustExist) {
         throw new NotFound(
             "no such directory: " + path + "; the path of a file must not end with a slash");

@@ -56,8 +56,8 @@ class LogFollowerModelTest {
           shipped.stream().allMatch(line -> run.logs.stream().anyMatch(each -> each.owns(line))),
           run::toString);
       // An empty copy that is written after the reader has passed it looks like a deleted one.
-run.warnings.removeIf(each -> run.rotatedAnEmptyLog && each.contains("copies older than"));
-assertEquals(List.of(), run.warnings, run::toString);
+      run.warnings.removeIf(each -> run.rotatedAnEmptyLog && each.contains("copies older than"));
+      assertEquals(List.of(), run.warnings, run::toString);
     }
   }
 
@@ -92,7 +92,7 @@ assertEquals(List.of(), run.warnings, run::toString);
     final List<Program> logs = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
     final boolean splitsLines;
-boolean rotatedAnEmptyLog;
+    boolean rotatedAnEmptyLog;
 
     private final List<String> trace = new ArrayList<>();
     private final Random random;
@@ -132,7 +132,7 @@ boolean rotatedAnEmptyLog;
             Mode mode = pick(Mode.values());
             trace.add(mode + " of " + active.files.log.getFileName());
             rotatedAnEmptyLog |= active.files.content().isEmpty();
-active.files.rotate(mode, this);
+            active.files.rotate(mode, this);
             trace.add("rotated");
           }
           case 2 -> {

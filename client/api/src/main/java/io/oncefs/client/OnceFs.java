@@ -78,6 +78,7 @@ public final class OnceFs implements AutoCloseable {
   private final PropertyClient properties;
   private final SecurityClient security;
   private final SnapshotClient snapshots;
+  private final UsageClient usage;
   private final Transactions transactions;
   private final List<AutoCloseable> resources;
 
@@ -101,6 +102,7 @@ public final class OnceFs implements AutoCloseable {
     this.uploader =
         new FileUploader(namespace, security, appenders, editor, temporaries, sealer, host.clock());
     this.snapshots = new SnapshotClient(session, namespace);
+    this.usage = new UsageClient(session);
     this.transactions = new Transactions(session, namespace, appenders);
     this.resources = resources;
   }
@@ -670,6 +672,55 @@ public final class OnceFs implements AutoCloseable {
    */
   public Optional<QuotaInfo> quota(String directory) throws OnceFsException {
     return properties.quota(directory);
+  }
+
+  /**
+   * Returns the quotas of the directories that this user can find and read, sorted by path.
+   *
+   * @throws UpgradeRequired if the masters are too old
+   */
+  public Map<String, QuotaInfo> quotas() throws OnceFsException {
+    return usage.quotas();
+  }
+
+  /**
+   * Returns the retentions that are set on paths that this user can find and read, sorted by path.
+   *
+   * @throws UpgradeRequired if the masters are too old
+   */
+  public Map<String, Retention> retentions() throws OnceFsException {
+    return usage.retentions();
+  }
+
+  /**
+   * Returns the disk space of the cluster. Every user may ask, and it needs no leader.
+   *
+   * @throws UpgradeRequired if the masters are too old
+   */
+  public CapacityInfo capacity() throws OnceFsException {
+    return usage.capacity();
+  }
+
+  /**
+   * Sums the files, the trash and the snapshots, as far as this user may list them. It takes one
+   * request for up to 5,000 files of the cluster, so the result is not of one instant.
+   *
+   * @throws UpgradeRequired if the masters are too old
+   */
+  public StorageUsage usage() throws OnceFsException {
+    return usage.usage();
+  }
+
+  /**
+   * Returns whether two files have the same readable bytes at the same offsets. It reads nothing if
+   * their lengths differ, or if they share their chunks, as a file and its unchanged clone or
+   * snapshot do.
+   *
+   * @throws NotFound if a path does not exist
+   * @throws IsADirectory if a path is a directory
+   */
+  public boolean sameContent(String path, String other) throws OnceFsException {
+    return new ContentComparer(session, namespace).same(path, other);
   }
 
   /** Returns who the cluster takes this client for. */

@@ -80,6 +80,32 @@ public sealed interface MasterReply {
    */
   record Snapshot(FileId root, String path, String source, long createdMillis, boolean complete) {}
 
+  /** Answers {@code ListQuotas}. Any page may be empty, and {@code next} is 0 on the last. */
+  record Quotas(List<QuotaEntry> entries, long next) implements MasterReply {
+    public Quotas {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /** A directory that has a quota. */
+  record QuotaEntry(String path, FileProperties.Quota quota, FileProperties.Usage usage) {}
+
+  /** Answers {@code ListRetentions}. Any page may be empty, and {@code next} is 0 on the last. */
+  record Retentions(List<RetentionEntry> entries, long next) implements MasterReply {
+    public Retentions {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /** A file or directory that has a retention of its own. */
+  record RetentionEntry(String path, FileProperties.Retention retention) {}
+
+  /** Answers {@code SumUsage}. On the last page, {@code next} is 0. */
+  record UsageSums(Tally files, Tally trash, Tally snapshots, long next) implements MasterReply {}
+
+  /** Answers {@code GetCapacity}. */
+  record Capacity(long capacityBytes, long freeBytes, int chunkservers) implements MasterReply {}
+
   /**
    * Answers a {@link TransactionChange}, {@code GetTransaction} and {@code GetLastCommit}.
    *

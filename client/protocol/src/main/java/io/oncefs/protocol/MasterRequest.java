@@ -154,6 +154,22 @@ public sealed interface MasterRequest {
   @SentBy(CLIENT)
   record ListSnapshots(long startAfter, int max) implements Query {}
 
+  /** Lists the quotas. {@code startAfter} is 0, or {@code next} of the previous page. */
+  @SentBy(CLIENT)
+  record ListQuotas(long startAfter) implements Query {}
+
+  /** Lists the retentions. {@code startAfter} is 0, or {@code next} of the previous page. */
+  @SentBy(CLIENT)
+  record ListRetentions(long startAfter) implements Query {}
+
+  /** Sums a page of all files. {@code startAfter} is 0, or {@code next} of the previous page. */
+  @SentBy(CLIENT)
+  record SumUsage(long startAfter) implements Query {}
+
+  /** Reads the disk space of the live chunkservers, as the answering master sees them. */
+  @SentBy(CLIENT)
+  record GetCapacity() implements MasterRequest {}
+
   /** Reads a transaction that is undecided or whose decision is still kept. */
   @SentBy(CLIENT)
   record GetTransaction(long transaction) implements Query {}

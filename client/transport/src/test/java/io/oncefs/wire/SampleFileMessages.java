@@ -30,6 +30,7 @@ import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.Tally;
 import java.util.List;
 
 /** Samples of the messages about file changes, layouts and properties. */
@@ -86,6 +87,10 @@ final class SampleFileMessages {
         new ReplaceIf(ID, "/f", "/a", new Condition(SampleValues.FILE, 7)),
         new MasterRequest.GetProperties("/f"),
         new MasterRequest.ListSnapshots(5, 10),
+        new MasterRequest.ListQuotas(6),
+        new MasterRequest.ListRetentions(7),
+        new MasterRequest.SumUsage(0),
+        new MasterRequest.GetCapacity(),
         new MasterRequest.ListChunks(SampleValues.FILE, 0, 1, false, false));
   }
 
@@ -118,6 +123,18 @@ final class SampleFileMessages {
                 null,
                 null,
                 new FileProperties.Saved(true, new Retention(1, 2), "ann", new Quota(3, 4)))),
+        new MasterReply.Quotas(
+            List.of(
+                new MasterReply.QuotaEntry("/d", new Quota(1, 2), new FileProperties.Usage(3, 4))),
+            5),
+        new MasterReply.Retentions(
+            List.of(new MasterReply.RetentionEntry("/d", new Retention(1, 2))), 3),
+        new MasterReply.UsageSums(
+            new Tally(1, 2, 3, List.of(new Tally.OpenFile(SampleValues.FILE, 4))),
+            new Tally(5, 6, 7, List.of()),
+            new Tally(8, 9, 10, List.of()),
+            11),
+        new MasterReply.Capacity(3, 2, 1),
         new MasterReply.Snapshots(
             List.of(new MasterReply.Snapshot(SampleValues.FILE, "/s", "/d", 8, true)), 9),
         new MasterReply.Failed(MasterReply.Failed.Code.QUOTA_EXCEEDED, "over", 100));

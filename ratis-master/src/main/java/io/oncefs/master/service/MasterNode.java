@@ -177,11 +177,21 @@ public final class MasterNode implements MasterService, AutoCloseable {
     } else if (request instanceof MasterRequest.Identify) {
       // Reply on the network thread, because every linearizable read waits for one of these.
       answer.accept(identity());
+    } else if (request instanceof MasterRequest.GetCapacity) {
+      loop.execute(() -> answer.accept(capacity()));
     } else if (request instanceof MasterRequest.WhoAmI) {
       loop.execute(() -> answer.accept(whoIs(caller)));
     } else {
       loop.execute(() -> change(request, caller.user(), answer));
     }
+  }
+
+  private MasterReply capacity() {
+    List<ServerInfo> live = servers.servers().stream().filter(ServerInfo::live).toList();
+    return new MasterReply.Capacity(
+        live.stream().mapToLong(ServerInfo::capacityBytes).sum(),
+        live.stream().mapToLong(ServerInfo::freeBytes).sum(),
+        live.size());
   }
 
   private MasterReply whoIs(CallContext caller) {

@@ -59,7 +59,13 @@ final class TableQueries {
 
   /** Answers with what the user may see; with everything if there is no user. */
   MasterReply answer(RowSource rows, MasterRequest.Query query, @Nullable User user) {
-    if (user == null) {
+    if (query instanceof MasterRequest.ListQuotas list) {
+      return new UsageQueries(rows, user).quotas(list.startAfter());
+    } else if (query instanceof MasterRequest.ListRetentions list) {
+      return new UsageQueries(rows, user).retentions(list.startAfter());
+    } else if (query instanceof MasterRequest.SumUsage sum) {
+      return new UsageQueries(rows, user).sum(sum.startAfter());
+    } else if (user == null) {
       return answer(rows, query);
     }
     return query instanceof MasterRequest.ListTokens list

@@ -87,6 +87,14 @@ public final class MasterReplyCodec {
       answer.setProperties(PropertiesCodec.write(properties));
     } else if (reply instanceof MasterReply.Snapshots snapshots) {
       answer.setSnapshots(PropertiesCodec.write(snapshots));
+    } else if (reply instanceof MasterReply.Quotas quotas) {
+      answer.setQuotas(UsageCodec.write(quotas));
+    } else if (reply instanceof MasterReply.Retentions retentions) {
+      answer.setRetentions(UsageCodec.write(retentions));
+    } else if (reply instanceof MasterReply.UsageSums sums) {
+      answer.setUsage(UsageCodec.write(sums));
+    } else if (reply instanceof MasterReply.Capacity capacity) {
+      answer.setCapacity(UsageCodec.write(capacity));
     } else if (reply instanceof MasterReply.Transaction transaction) {
       answer.setTransaction(TransactionCodec.write(transaction));
     } else if (reply instanceof MasterReply.Transactions page) {
@@ -141,6 +149,10 @@ public final class MasterReplyCodec {
       case TRASH -> TrashCodec.read(answer.getTrash());
       case PROPERTIES -> PropertiesCodec.read(answer.getProperties());
       case SNAPSHOTS -> PropertiesCodec.read(answer.getSnapshots());
+      case QUOTAS -> UsageCodec.read(answer.getQuotas());
+      case RETENTIONS -> UsageCodec.read(answer.getRetentions());
+      case USAGE -> UsageCodec.read(answer.getUsage());
+      case CAPACITY -> UsageCodec.read(answer.getCapacity());
       case TRANSACTION -> TransactionCodec.read(answer.getTransaction());
       case TRANSACTIONS -> TransactionCodec.read(answer.getTransactions());
       case PERMISSIONS -> new MasterReply.Permissions(SecurityCodec.read(answer.getPermissions()));

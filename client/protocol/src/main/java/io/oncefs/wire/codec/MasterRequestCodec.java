@@ -132,6 +132,14 @@ public final class MasterRequestCodec {
     } else if (request instanceof MasterRequest.ListSnapshots list) {
       call.setListSnapshots(
           ListSnapshotsRequest.newBuilder().setStartAfter(list.startAfter()).setMax(list.max()));
+    } else if (request instanceof MasterRequest.ListQuotas list) {
+      call.setListQuotasAfter(list.startAfter());
+    } else if (request instanceof MasterRequest.ListRetentions list) {
+      call.setListRetentionsAfter(list.startAfter());
+    } else if (request instanceof MasterRequest.SumUsage sum) {
+      call.setSumUsageAfter(sum.startAfter());
+    } else if (request instanceof MasterRequest.GetCapacity) {
+      call.setGetCapacity(true);
     } else if (request instanceof MasterRequest.GetTransaction get) {
       call.setGetTransaction(get.transaction());
     } else if (request instanceof MasterRequest.GetLastCommit get) {
@@ -219,6 +227,13 @@ public final class MasterRequestCodec {
                   call.getListSnapshots().getStartAfter()),
               FieldChecks.within(
                   1, Limits.PAGE_MAX, "list_snapshots.max", call.getListSnapshots().getMax()));
+      case LIST_QUOTAS_AFTER ->
+          new MasterRequest.ListQuotas(UsageCodec.position(call.getListQuotasAfter()));
+      case LIST_RETENTIONS_AFTER ->
+          new MasterRequest.ListRetentions(UsageCodec.position(call.getListRetentionsAfter()));
+      case SUM_USAGE_AFTER ->
+          new MasterRequest.SumUsage(UsageCodec.position(call.getSumUsageAfter()));
+      case GET_CAPACITY -> new MasterRequest.GetCapacity();
       case GET_TRANSACTION -> new MasterRequest.GetTransaction(call.getGetTransaction());
       case GET_LAST_COMMIT ->
           new MasterRequest.GetLastCommit(TransactionCodec.name(call.getGetLastCommit()));

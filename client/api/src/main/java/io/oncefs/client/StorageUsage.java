@@ -1,0 +1,21 @@
+package io.oncefs.client;
+
+/**
+ * What a cluster stores. Chunks that clones and snapshots share count for each file that has them.
+ *
+ * @param files what has a path and is not in a snapshot
+ * @param trash what is deleted and can be restored
+ * @param snapshots what is in snapshots
+ */
+public record StorageUsage(Totals files, Totals trash, Totals snapshots) {
+  /**
+   * The sum of some files and directories.
+   *
+   * @param files the number of files
+   * @param directories the number of directories, without the root
+   * @param bytes the readable bytes, before replication
+   * @param exact false if {@code bytes} is only a lower bound, because the length of an open chunk
+   *     was not obtained
+   */
+  public record Totals(long files, long directories, long bytes, boolean exact) {}
+}

@@ -1,0 +1,92 @@
+package io.oncefs.client;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.MeasuredTally;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.Tally;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Reads the capacity and the usage of a cluster, and lists its quotas and retentions. */
+final class UsageClient {
+  private static final long LENGTH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final ClusterSession session;
+
+  UsageClient(ClusterSession session) {
+    this.session = session;
+  }
+
+  CapacityInfo capacity() throws OnceFsException {
+    MasterReply.Capacity reply = ask(new MasterRequest.GetCapacity(), MasterReply.Capacity.class);
+    return new CapacityInfo(reply.capacityBytes(), reply.freeBytes(), reply.chunkservers());
+  }
+
+  StorageUsage usage() throws OnceFsException {
+    MeasuredTally files = new MeasuredTally(0, 0, 0, true);
+    MeasuredTally trash = files;
+    MeasuredTally snapshots = files;
+    long next = 0;
+    do {
+      MasterReply.UsageSums page =
+          ask(new MasterRequest.SumUsage(next), MasterReply.UsageSums.class);
+      files = files.plus(measure(page.files()));
+      trash = trash.plus(measure(page.trash()));
+      snapshots = snapshots.plus(measure(page.snapshots()));
+      next = page.next();
+    } while (next != 0);
+    return new StorageUsage(totals(files), totals(trash), totals(snapshots));
+  }
+
+  private MeasuredTally measure(Tally tally) throws OnceFsException {
+    return ExceptionMapper.await(MeasuredTally.of(session, tally, LENGTH_TIMEOUT_NANOS));
+  }
+
+  private static StorageUsage.Totals totals(MeasuredTally sum) {
+    return new StorageUsage.Totals(sum.files(), sum.directories(), sum.bytes(), sum.exact());
+  }
+
+  Map<String, QuotaInfo> quotas() throws OnceFsException {
+    Map<String, QuotaInfo> all = new TreeMap<>();
+    long next = 0;
+    do {
+      MasterReply.Quotas page = ask(new MasterRequest.ListQuotas(next), MasterReply.Quotas.class);
+      for (MasterReply.QuotaEntry each : page.entries()) {
+        all.put(
+            each.path(),
+            new QuotaInfo(
+                each.usage().names(),
+                each.usage().bytes(),
+                each.quota().names(),
+                each.quota().bytes()));
+      }
+      next = page.next();
+    } while (next != 0);
+    return all;
+  }
+
+  Map<String, Retention> retentions() throws OnceFsException {
+    Map<String, Retention> all = new TreeMap<>();
+    long next = 0;
+    do {
+      MasterReply.Retentions page =
+          ask(new MasterRequest.ListRetentions(next), MasterReply.Retentions.class);
+      for (MasterReply.RetentionEntry each : page.entries()) {
+        all.put(
+            each.path(),
+            new Retention(
+                Duration.ofMillis(each.retention().maxAgeMillis()), each.retention().maxBytes()));
+      }
+      next = page.next();
+    } while (next != 0);
+    return all;
+  }
+
+  private <R extends MasterReply> R ask(MasterRequest request, Class<R> expected)
+      throws OnceFsException {
+    return ExceptionMapper.await(session.ask(request, expected));
+  }
+}

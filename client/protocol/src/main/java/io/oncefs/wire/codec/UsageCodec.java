@@ -1,0 +1,136 @@
+package io.oncefs.wire.codec;
+
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.Tally;
+import io.oncefs.wire.proto.CapacityReply;
+import io.oncefs.wire.proto.OpenFileProto;
+import io.oncefs.wire.proto.QuotaEntryProto;
+import io.oncefs.wire.proto.QuotasReply;
+import io.oncefs.wire.proto.RetentionEntryProto;
+import io.oncefs.wire.proto.RetentionsReply;
+import io.oncefs.wire.proto.TallyProto;
+import io.oncefs.wire.proto.UsageReply;
+
+/**
+ * Converts usage, capacity, and lists of quotas and retentions to and from Protobuf. The paths are
+ * not limited, because one that a move has made too long must not fail a whole list.
+ */
+final class UsageCodec {
+  private UsageCodec() {}
+
+  /** Checks the position of a page. */
+  static long position(long id) {
+    return FieldChecks.within(0, Long.MAX_VALUE - 1, "the position of a page", id);
+  }
+
+  static QuotasReply write(MasterReply.Quotas reply) {
+    QuotasReply.Builder to = QuotasReply.newBuilder().setNext(reply.next());
+    for (MasterReply.QuotaEntry each : reply.entries()) {
+      to.addEntries(
+          QuotaEntryProto.newBuilder()
+              .setPath(each.path())
+              .setQuota(PropertiesCodec.write(each.quota().names(), each.quota().bytes()))
+              .setUsage(PropertiesCodec.write(each.usage().names(), each.usage().bytes())));
+    }
+    return to.build();
+  }
+
+  static MasterReply.Quotas read(QuotasReply reply) {
+    return new MasterReply.Quotas(
+        FieldChecks.list(
+            0,
+            Limits.PAGE_MAX,
+            "quotas",
+            reply.getEntriesList(),
+            each ->
+                new MasterReply.QuotaEntry(
+                    each.getPath(),
+                    new Quota(each.getQuota().getNames(), each.getQuota().getBytes()),
+                    new Usage(each.getUsage().getNames(), each.getUsage().getBytes()))),
+        position(reply.getNext()));
+  }
+
+  static RetentionsReply write(MasterReply.Retentions reply) {
+    RetentionsReply.Builder to = RetentionsReply.newBuilder().setNext(reply.next());
+    for (MasterReply.RetentionEntry each : reply.entries()) {
+      to.addEntries(
+          RetentionEntryProto.newBuilder()
+              .setPath(each.path())
+              .setRetention(PropertiesCodec.write(each.retention())));
+    }
+    return to.build();
+  }
+
+  static MasterReply.Retentions read(RetentionsReply reply) {
+    return new MasterReply.Retentions(
+        FieldChecks.list(
+            0,
+            Limits.PAGE_MAX,
+            "retentions",
+            reply.getEntriesList(),
+            each ->
+                new MasterReply.RetentionEntry(
+                    each.getPath(), PropertiesCodec.read(each.getRetention()))),
+        position(reply.getNext()));
+  }
+
+  static UsageReply write(MasterReply.UsageSums reply) {
+    return UsageReply.newBuilder()
+        .setFiles(write(reply.files()))
+        .setTrash(write(reply.trash()))
+        .setSnapshots(write(reply.snapshots()))
+        .setNext(reply.next())
+        .build();
+  }
+
+  static MasterReply.UsageSums read(UsageReply reply) {
+    return new MasterReply.UsageSums(
+        read(reply.getFiles()),
+        read(reply.getTrash()),
+        read(reply.getSnapshots()),
+        position(reply.getNext()));
+  }
+
+  private static TallyProto write(Tally tally) {
+    TallyProto.Builder to =
+        TallyProto.newBuilder()
+            .setFiles(tally.files())
+            .setDirectories(tally.directories())
+            .setSealedBytes(tally.sealedBytes());
+    for (Tally.OpenFile each : tally.open()) {
+      to.addOpen(
+          OpenFileProto.newBuilder().setFile(each.file().value()).setCountedTo(each.countedTo()));
+    }
+    return to.build();
+  }
+
+  private static Tally read(TallyProto from) {
+    return new Tally(
+        from.getFiles(),
+        from.getDirectories(),
+        from.getSealedBytes(),
+        FieldChecks.list(
+            0,
+            Limits.PAGE_MAX,
+            "open files",
+            from.getOpenList(),
+            each -> new Tally.OpenFile(new FileId(each.getFile()), each.getCountedTo())));
+  }
+
+  static CapacityReply write(MasterReply.Capacity reply) {
+    return CapacityReply.newBuilder()
+        .setCapacityBytes(reply.capacityBytes())
+        .setFreeBytes(reply.freeBytes())
+        .setChunkservers(reply.chunkservers())
+        .build();
+  }
+
+  static MasterReply.Capacity read(CapacityReply reply) {
+    return new MasterReply.Capacity(
+        reply.getCapacityBytes(), reply.getFreeBytes(), reply.getChunkservers());
+  }
+}

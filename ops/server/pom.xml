@@ -29,6 +29,10 @@
       <artifactId>oncefs-storage-rocksdb</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -231,16 +231,12 @@ public final class MasterServer implements AutoCloseable {
     return metrics;
   }
 
-  /** Returns the service for requests that do not arrive on the gRPC port. */
+  /**
+   * Returns the service for requests that do not arrive on the gRPC port. Its replies may be
+   * wrapped in a grant.
+   */
   public MasterService service() {
-    return secure == null
-        ? node
-        : (caller, request, answer) ->
-            secure.handle(
-                caller,
-                request,
-                reply ->
-                    answer.accept(reply instanceof MasterReply.Granted it ? it.reply() : reply));
+    return secure == null ? node : secure;
   }
 
   /** Identifies the callers of this master, also for its admin HTTP. */

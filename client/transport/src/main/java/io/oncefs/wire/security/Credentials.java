@@ -159,6 +159,17 @@ public final class Credentials {
     return true;
   }
 
+  /**
+   * Returns credentials that trust the same authorities but present no certificate, so that
+   * chunkservers go by the chunk tokens alone.
+   */
+  public Credentials withoutCertificate() throws IOException {
+    // A bearer token takes the place of the certificate, and only masters would look at it.
+    return directory == null
+        ? PLAINTEXT
+        : load(settings.withDirectory(directory).withToken("none"), null, List.of());
+  }
+
   public TlsSettings settings() {
     return settings;
   }

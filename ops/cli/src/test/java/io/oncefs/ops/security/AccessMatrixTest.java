@@ -62,12 +62,31 @@ class AccessMatrixTest {
 
   /** The requests that every user may send. The listings show only the user's own entries. */
   private static final Set<String> FOR_EVERY_USER =
-      Set.of("Identify", "WhoAmI", "ListTrash", "ListSnapshots", "ListTokens", "ListTransactions");
+      Set.of(
+          "Identify",
+          "WhoAmI",
+          "ListTrash",
+          "ListSnapshots",
+          "ListTokens",
+          "ListTransactions",
+          "ListQuotas",
+          "ListRetentions",
+          "SumUsage",
+          "GetCapacity");
 
   private static final Set<Route> FOR_ANYBODY =
       Set.of(Route.HOME, Route.LIVE, Route.READY, Route.IS_LEADER);
   private static final Set<Route> FOR_EVERY_IDENTITY =
-      Set.of(Route.METRICS, Route.VERSION, Route.FILES);
+      Set.of(
+          Route.METRICS,
+          Route.VERSION,
+          Route.FILES,
+          Route.FILE,
+          Route.FILE_CONTENT,
+          Route.USAGE,
+          Route.QUOTAS,
+          Route.SNAPSHOTS,
+          Route.TRANSACTIONS);
 
   /**
    * A wrong identity.

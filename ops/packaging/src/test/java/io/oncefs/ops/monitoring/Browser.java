@@ -34,8 +34,10 @@ final class Browser implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final ServerProcess driver;
   private final String session;
+  private final Path downloads;
 
   Browser(Path directory) throws Exception {
+    downloads = Files.createDirectories(directory.resolve("downloads"));
     int port = new Ports().freeRange(1);
     driver =
         new ServerProcess(
@@ -67,7 +69,15 @@ final class Browser implements AutoCloseable {
     Object capabilities =
         Map.of(
             "alwaysMatch",
-            Map.of("acceptInsecureCerts", true, "goog:chromeOptions", Map.of("args", flags)));
+            Map.of(
+                "acceptInsecureCerts",
+                true,
+                "goog:chromeOptions",
+                Map.of(
+                    "args",
+                    flags,
+                    "prefs",
+                    Map.of("download.default_directory", downloads.toString()))));
     session =
         sessions
             + "/"
@@ -116,6 +126,15 @@ final class Browser implements AutoCloseable {
 
   void clickLink(String text) throws Exception {
     script("[...document.links].find(each => each.textContent === arguments[0]).click()", text);
+  }
+
+  /** Waits until a download with this name is complete, and returns its bytes. */
+  byte[] awaitDownload(String name) throws IOException {
+    Path file = downloads.resolve(name);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Files.exists(file) && Files.size(file) > 0);
+    return Files.readAllBytes(file);
   }
 
   byte[] screenshot() throws Exception {

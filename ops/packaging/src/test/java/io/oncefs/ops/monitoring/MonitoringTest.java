@@ -1,14 +1,19 @@
 package io.oncefs.ops.monitoring;
 
+import io.oncefs.client.FileSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.QuotaInfo;
+import io.oncefs.client.Transaction;
 import io.oncefs.ops.cli.DiskCluster;
 import io.oncefs.ops.cli.SteadyAppends;
+import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.cluster.ServerProcess;
 import java.io.IOException;
@@ -21,7 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -165,6 +172,18 @@ class MonitoringTest {
     String hostile = "<img src=x onerror=document.title=1> & #?";
     fs.mkdirs("/users/" + hostile);
     fs.create("/users/" + hostile + "/inside");
+    String markup = "<script>document.title=1</script><img src=x>";
+    fs.append("/users/" + hostile + "/inside", markup.getBytes(UTF_8));
+    fs.setQuota("/users/" + hostile, 10, QuotaInfo.UNLIMITED);
+    fs.createSnapshot("/users", "/monday");
+    fs.append("/users/" + hostile + "/inside", "!".getBytes(UTF_8));
+    byte[] binary = new byte[(2 << 20) + 7];
+    new Random(1).nextBytes(binary);
+    binary[5] = 0;
+    fs.create("/data.bin", new FileSettings(0, 0, 4 << 20));
+fs.append("/data.bin", binary);
+    fs.trim("/data.bin", 5);
+    Transaction open = fs.transaction(hostile, 7);
     try (Browser browser = new Browser(directory)) {
       browser.open("http://" + leader() + "/");
       browser.awaitText("health", "^HEALTHY$");
@@ -176,8 +195,26 @@ class MonitoringTest {
       browser.clickLink("users/");
       browser.awaitText("files", Pattern.quote(hostile));
       browser.clickLink(hostile + "/");
-      browser.awaitText("files", "inside");
-      assertEquals("0", browser.script("return document.images.length"));
+      browser.awaitText("files", "inside[^\\n]*\\t45 B\\t");
+      browser.clickLink("inside");
+      browser.awaitText("preview", "^" + Pattern.quote(markup) + "!$");
+      browser.awaitText(
+          "totals", "Files\\t3\\t3\\t\\d.*Trash\\t0\\t0\\t0 B.*Snapshots\\t1\\t2\\t44 B");
+      browser.awaitText("quotas", Pattern.quote(hostile) + "\\s+1 of 10");
+      browser.awaitText("snapshots", "/monday\\t/users\\t.*complete");
+      browser.awaitText("transactions", "OPEN\\t" + Pattern.quote(hostile) + "\\t7");
+      open.abort();
+      assertEquals(
+          "0 OnceFS master",
+          browser.script("return document.images.length + ' ' + document.title"));
+
+      browser.open("http://" + leader() + "/#file=/data.bin");
+      browser.awaitText(
+          "files", "2,097,154 bytes.*Trimmed\\tthe first 5 B.*0000  00 .*first 16.0 KiB");
+      browser.script("byId('save').click()");
+      assertArrayEquals(
+          Arrays.copyOfRange(binary, 5, binary.length), browser.awaitDownload("data.bin"));
+
       browser.open("http://" + leader() + "/#path=/missing");
       browser.awaitText("files", "/missing");
 
@@ -189,6 +226,43 @@ class MonitoringTest {
       browser.open("http://" + cluster.chunkservers().get(2).httpAddress() + "/");
       browser.awaitText("disks", "disk0\\tin service.*disk1\\tfailed: .*disk2\\tin service");
     }
+  }
+
+  @Test
+  @Order(1)
+  void everyMasterServesBoundedPiecesOfOneVersionAsAttachments() throws Exception {
+    fs.append("/page.html", "<b>bold</b>".getBytes(UTF_8));
+    String content = "/v1/file/content?path=/page.html";
+    for (LocalCluster.Endpoint each : cluster.masters().endpoints()) {
+      var piece =
+          client.send(
+              HttpRequest.newBuilder(
+                      URI.create("http://" + each.http() + content + "&offset=3&length=4"))
+                  .build(),
+              BodyHandlers.ofString());
+      assertEquals("bold", piece.body());
+      assertEquals(
+          List.of("application/octet-stream", "attachment", "nosniff"),
+          Stream.of("Content-Type", "Content-Disposition", "X-Content-Type-Options")
+              .map(name -> piece.headers().firstValue(name).orElse(""))
+              .toList());
+    }
+    assertEquals("", get(leader(), content + "&offset=99"));
+    assertTrue(get(leader(), content + "&length=1048577").contains("at most 1048576"));
+    assertTrue(get(leader(), content + "&offset=-1").contains("INVALID"));
+    String pinned =
+        content
+            + "&version="
+            + new ObjectMapper()
+                .readTree(get(leader(), "/v1/file?path=/page.html"))
+                .path("version")
+                .asText();
+    fs.append("/page.html", "!".getBytes(UTF_8));
+    assertEquals("<b>bold</b>!", get(leader(), pinned));
+    fs.truncate("/page.html", 3);
+    assertTrue(get(leader(), pinned).contains("replaced or truncated"));
+    fs.delete("/page.html", false);
+    fs.emptyTrash("/");
   }
 
   @Test

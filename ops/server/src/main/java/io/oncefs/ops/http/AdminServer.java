@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.oncefs.common.DescriptorBudget;
+import io.oncefs.common.Slice;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.real.Threads;
 import io.oncefs.wire.security.Authenticator;
@@ -29,6 +30,7 @@ public final class AdminServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
   private static final int BACKLOG = 64;
+  private static final int WRITE_BYTES = 64 << 10;
 
   /**
    * Each active connection needs a thread, because the JDK blocks on a slow request or a slow
@@ -142,13 +144,25 @@ public final class AdminServer implements AutoCloseable {
       HttpResponse answer = answer(exchange, method);
       exchange.getResponseHeaders().set("Content-Type", answer.contentType());
       exchange.getResponseHeaders().set("Cache-Control", "no-store");
-      byte[] body = answer.body().getBytes(UTF_8);
+      exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+      if (answer.contentType().equals(HttpResponse.ATTACHMENT)) {
+        exchange.getResponseHeaders().set("Content-Disposition", "attachment");
+        exchange.getResponseHeaders().set("Content-Security-Policy", "sandbox; default-src 'none'");
+        exchange.getResponseHeaders().set("Cross-Origin-Resource-Policy", "same-origin");
+      }
+      Slice body = answer.content();
       if (method.equals("HEAD")) {
         exchange.sendResponseHeaders(answer.status(), -1);
         return;
       }
-      exchange.sendResponseHeaders(answer.status(), body.length);
-      exchange.getResponseBody().write(body);
+      exchange.sendResponseHeaders(answer.status(), body.length() == 0 ? -1 : body.length());
+      // The JDK copies each write into a buffer of twice its size, which the connection keeps.
+      for (int at = 0; at < body.length(); at += WRITE_BYTES) {
+        exchange
+            .getResponseBody()
+            .write(
+                body.array(), body.arrayOffset() + at, Math.min(WRITE_BYTES, body.length() - at));
+      }
     }
   }
 
@@ -162,7 +176,8 @@ public final class AdminServer implements AutoCloseable {
     }
     CallContext caller = decision.caller();
     if (method.equals("GET") || method.equals("HEAD")) {
-      return page(path, query, caller);
+      return page(
+          path, query, caller, String.valueOf(exchange.getRequestHeaders().getFirst("Host")));
     }
     Action action = method.equals("POST") ? actions.get(path) : null;
     if (action == null) {
@@ -200,11 +215,19 @@ public final class AdminServer implements AutoCloseable {
         405, "METHOD_NOT_ALLOWED", method + " is not allowed here; use GET");
   }
 
-  private HttpResponse page(@Nullable String path, @Nullable String query, CallContext caller) {
+  private HttpResponse page(
+      @Nullable String path, @Nullable String query, CallContext caller, String host) {
     Page page = pages.get(path);
     if (page == null) {
       return HttpResponse.failure(
           404, "NOT_FOUND", "no such page; the pages are " + pages.keySet());
+    }
+    if (caller.method() == CallContext.Method.NONE && !page.servesAnonymouslyAt(host)) {
+      return HttpResponse.failure(
+          403,
+          "WRONG_HOST",
+          "without authentication, address this server as localhost, by its IP address, or by its"
+              + " name in oncefs.masters");
     }
     try {
       return page.get(parameters(query), caller);

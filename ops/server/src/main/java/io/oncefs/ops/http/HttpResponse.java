@@ -1,12 +1,32 @@
 package io.oncefs.ops.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.oncefs.common.Slice;
 import java.util.Map;
 
 /** Holds the status, content type and body of an admin HTTP response. */
-public record HttpResponse(int status, String contentType, String body) {
+public record HttpResponse(int status, String contentType, Slice content) {
+  /** The type of stored bytes, which a browser must save and never display or run. */
+  static final String ATTACHMENT = "application/octet-stream";
+
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  public HttpResponse(int status, String contentType, String body) {
+    this(status, contentType, Slice.of(body.getBytes(UTF_8)));
+  }
+
+  /** Returns the content as text. */
+  public String body() {
+    return new String(content.toBytes(), UTF_8);
+  }
+
+  /** Returns bytes of a user's file. */
+  public static HttpResponse attachment(Slice content) {
+    return new HttpResponse(200, ATTACHMENT, content);
+  }
 
   /** Serializes a document of records, maps, lists, numbers and strings. */
   public static HttpResponse json(int status, Object document) {

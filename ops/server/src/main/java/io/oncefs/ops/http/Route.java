@@ -28,6 +28,29 @@ public enum Route {
       Kind.MASTER_PAGE,
       "/v1/files",
       "Lists the directory `?path=PATH` with the caller's permissions."),
+  FILE(
+      Kind.MASTER_PAGE,
+      "/v1/file",
+      "The details of the file `?path=PATH`, which the caller must be allowed to read."),
+  FILE_CONTENT(
+      Kind.MASTER_PAGE,
+      "/v1/file/content",
+      "Up to 1 MiB of the file `?path=PATH` as an attachment, selected by `&offset=` and"
+          + " `&length=`. With the `&version=` from `/v1/file`, the status is 409 if the file was"
+          + " replaced or truncated."),
+  USAGE(
+      Kind.MASTER_PAGE,
+      "/v1/usage",
+      "Sums of the files, trash and snapshots that the caller may list. If `next` is not 0, pass it"
+          + " as `?after=`, and add up the pages."),
+  QUOTAS(
+      Kind.MASTER_PAGE,
+      "/v1/quotas",
+      "The quotas that the caller may read, in pages like `/v1/usage`."),
+  SNAPSHOTS(
+      Kind.MASTER_PAGE,
+      "/v1/snapshots",
+      "The caller's snapshots, or all for an administrator, in pages like `/v1/usage`."),
   RAFT_STATUS(
       Kind.MASTER_PAGE,
       "/raft/status",
@@ -54,7 +77,7 @@ public enum Route {
       Kind.MASTER_PAGE,
       "/v1/transactions",
       "The open and prepared transactions, oldest first. If `next` is not 0, pass it as `?after=`"
-          + " for more."),
+          + " for more. A user sees only its own."),
   DECISIONS(
       Kind.MASTER_PAGE,
       "/v1/decisions",

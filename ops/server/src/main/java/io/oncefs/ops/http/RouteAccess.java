@@ -15,16 +15,22 @@ public enum RouteAccess {
   ADMIN;
 
   private static final Map<String, RouteAccess> BY_PATH =
-      Map.of(
-          Route.HOME.path(), PUBLIC,
-          Route.LIVE.path(), PUBLIC,
-          Route.READY.path(), PUBLIC,
-          Route.IS_LEADER.path(), PUBLIC,
-          Route.METRICS.path(), AUTHENTICATED,
-          Route.VERSION.path(), AUTHENTICATED,
-          Route.FILES.path(), AUTHENTICATED,
-          Route.RAFT_STATUS.path(), STATUS,
-          Route.DISKS.path(), STATUS);
+      Map.ofEntries(
+          Map.entry(Route.HOME.path(), PUBLIC),
+          Map.entry(Route.LIVE.path(), PUBLIC),
+          Map.entry(Route.READY.path(), PUBLIC),
+          Map.entry(Route.IS_LEADER.path(), PUBLIC),
+          Map.entry(Route.METRICS.path(), AUTHENTICATED),
+          Map.entry(Route.VERSION.path(), AUTHENTICATED),
+          Map.entry(Route.FILES.path(), AUTHENTICATED),
+          Map.entry(Route.FILE.path(), AUTHENTICATED),
+          Map.entry(Route.FILE_CONTENT.path(), AUTHENTICATED),
+          Map.entry(Route.USAGE.path(), AUTHENTICATED),
+          Map.entry(Route.QUOTAS.path(), AUTHENTICATED),
+          Map.entry(Route.SNAPSHOTS.path(), AUTHENTICATED),
+          Map.entry(Route.TRANSACTIONS.path(), AUTHENTICATED),
+          Map.entry(Route.RAFT_STATUS.path(), STATUS),
+          Map.entry(Route.DISKS.path(), STATUS));
 
   public static RouteAccess of(String path) {
     return BY_PATH.getOrDefault(path, ADMIN);

@@ -2,8 +2,10 @@ package io.oncefs.ops.http.pages;
 
 import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.ops.http.HttpResponse;
+import io.oncefs.ops.http.Page;
 import io.oncefs.ops.http.view.MasterView;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionStatus;
 import java.util.List;
 import java.util.Map;
@@ -35,16 +37,25 @@ final class TransactionPages {
 
   record Decisions(int schema, List<LoggedDecision> decisions) {}
 
-  static HttpResponse transactions(MasterView master, Map<String, String> query) {
-    String after = query.getOrDefault("after", "0");
-    if (!after.matches("[0-9]{1,18}")) {
-      return HttpResponse.failure(400, "INVALID", "after must be the id of a transaction");
-    }
-    MasterReply.Transactions page = master.undecidedTransactions(Long.parseLong(after));
-    return HttpResponse.json(
-        200,
-        new Undecided(
-            SCHEMA, page.transactions().stream().map(TransactionPages::row).toList(), page.next()));
+  /** An administrator gets this master's own view, which needs no leader. */
+  static Page transactions(MasterView master) {
+    return new CallerPage(master) {
+      @Override
+      HttpResponse answer(Map<String, String> query, CallerSession session) throws PageFailure {
+        long after = number(query, "after", 0);
+        MasterReply.Transactions page =
+            session.isAdministrator()
+                ? master.undecidedTransactions(after)
+                : session.ask(
+                    new MasterRequest.ListTransactions(after), MasterReply.Transactions.class);
+        return HttpResponse.json(
+            200,
+            new Undecided(
+                SCHEMA,
+                page.transactions().stream().map(TransactionPages::row).toList(),
+                page.next()));
+      }
+    };
   }
 
   private static Row row(TransactionStatus status) {

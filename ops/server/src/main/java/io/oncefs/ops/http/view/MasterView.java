@@ -50,7 +50,10 @@ public interface MasterView extends NodeView {
   /** Returns another master's admin HTTP address, as host:port. */
   String httpAddressOf(NodeId peer);
 
-  /** Hands a request to this master as if the caller had sent it. */
+  /**
+   * Hands a request to this master as if the caller had sent it. The reply may be wrapped in a
+   * grant.
+   */
   default void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
     answer.accept(new MasterReply.NotLeader(null));
   }

@@ -1,0 +1,107 @@
+package io.oncefs.ops.http.pages;
+
+import io.oncefs.client.session.MeasuredTally;
+import io.oncefs.common.Limits;
+import io.oncefs.ops.http.HttpResponse;
+import io.oncefs.ops.http.Page;
+import io.oncefs.ops.http.Route;
+import io.oncefs.ops.http.view.MasterView;
+import io.oncefs.protocol.FileProperties;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.Tally;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the totals, quotas and snapshots that a caller may see, one page at a time. The field
+ * names are a published interface.
+ */
+final class UsagePages {
+  private UsagePages() {}
+
+  record Sums(MeasuredTally files, MeasuredTally trash, MeasuredTally snapshots, long next) {}
+
+  /** A limit that is not set is null. */
+  record QuotaRow(
+      String path, long names, @Nullable Long maxNames, long bytes, @Nullable Long maxBytes) {}
+
+  record SnapshotRow(String path, String source, long createdMs, boolean complete) {}
+
+  private interface Listing {
+    Object page(CallerSession session, long after) throws PageFailure;
+  }
+
+  static Map<String, Page> of(MasterView master) {
+    return Map.of(
+        Route.USAGE.path(),
+        paged(master, UsagePages::usage),
+        Route.QUOTAS.path(),
+        paged(master, UsagePages::quotas),
+        Route.SNAPSHOTS.path(),
+        paged(master, UsagePages::snapshots));
+  }
+
+  private static Page paged(MasterView master, Listing listing) {
+    return new CallerPage(master) {
+      @Override
+      HttpResponse answer(Map<String, String> query, CallerSession session) throws PageFailure {
+        return HttpResponse.json(200, listing.page(session, number(query, "after", 0)));
+      }
+    };
+  }
+
+  private static Sums usage(CallerSession session, long after) throws PageFailure {
+    MasterReply.UsageSums page =
+        session.ask(new MasterRequest.SumUsage(after), MasterReply.UsageSums.class);
+    return new Sums(
+        measure(session, page.files()),
+        measure(session, page.trash()),
+        measure(session, page.snapshots()),
+        page.next());
+  }
+
+  private static MeasuredTally measure(CallerSession session, Tally tally) throws PageFailure {
+    return tally.open().isEmpty()
+        ? new MeasuredTally(tally.files(), tally.directories(), tally.sealedBytes(), true)
+        : CallerSession.await(
+            MeasuredTally.of(session.client(), tally, CallerSession.LENGTH_TIMEOUT_NANOS));
+  }
+
+  private static Map<String, Object> quotas(CallerSession session, long after) throws PageFailure {
+    MasterReply.Quotas page =
+        session.ask(new MasterRequest.ListQuotas(after), MasterReply.Quotas.class);
+    List<QuotaRow> rows =
+        page.entries().stream()
+            .map(
+                each ->
+                    new QuotaRow(
+                        each.path(),
+                        each.usage().names(),
+                        limit(each.quota().names()),
+                        each.usage().bytes(),
+                        limit(each.quota().bytes())))
+            .toList();
+    return Map.of("quotas", rows, "next", page.next());
+  }
+
+  private static @Nullable Long limit(long value) {
+    return value == FileProperties.Quota.UNLIMITED ? null : value;
+  }
+
+  private static Map<String, Object> snapshots(CallerSession session, long after)
+      throws PageFailure {
+    MasterReply.Snapshots page =
+        session.ask(
+            new MasterRequest.ListSnapshots(after, Limits.PAGE_MAX), MasterReply.Snapshots.class);
+    List<SnapshotRow> rows =
+        page.snapshots().stream()
+            .map(
+                each ->
+                    new SnapshotRow(
+                        each.path(), each.source(), each.createdMillis(), each.complete()))
+            .toList();
+    return Map.of("snapshots", rows, "next", page.next());
+  }
+}

@@ -1,24 +1,35 @@
 package io.oncefs.ops.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.client.CapacityInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.StorageUsage;
+import io.oncefs.client.Unavailable;
+import io.oncefs.client.UpgradeRequired;
 import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.transfer.OptionalRequest;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code df}: shows the capacity and free space of the cluster. */
+/** {@code df}: shows the disk space of the cluster, and what it stores. */
 @Command(
     name = "df",
     description =
-        "Shows the capacity and free space of the cluster. The figures are the sums over the disks"
-            + " of the live chunkservers, before replication.",
+        "Shows the disk space of the live chunkservers, and the bytes in files, trash and"
+            + " snapshots. Those count what you may list, before replication. Shared chunks count"
+            + " for each file.",
     footer = "oncefs df -H")
 public final class FreeSpaceCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -32,34 +43,87 @@ public final class FreeSpaceCommand implements Callable<Integer> {
       description = "Any existing path or URI of the cluster.")
   private @Nullable String path;
 
+  @Option(
+      names = "--disks-only",
+      description = "Do not sum the files, which takes one request for every 5,000 of them.")
+  private boolean disksOnly;
+
   @Override
   public Integer call() throws Exception {
-    if (path != null) {
-      try (OnceFs fs = cluster.connect()) {
+    CapacityInfo disks;
+    Optional<StorageUsage> stored;
+    try (OnceFs fs = cluster.connect()) {
+      if (path != null) {
         var unused = fs.stat(path);
       }
+      disks = capacity(fs);
+      stored = disksOnly ? Optional.empty() : usage(fs);
     }
-    long servers = 0;
-    long capacity = 0;
-    long free = 0;
-    for (JsonNode each : new Masters(cluster.masters()).servers()) {
-      if (each.path("live").asBoolean()) {
-        servers++;
-        capacity += each.path("capacityBytes").asLong();
-        free += each.path("freeBytes").asLong();
-      }
-    }
-    long used = capacity - free;
+    long capacity = disks.capacityBytes();
+    long used = capacity - disks.freeBytes();
     options
         .output()
         .print(
-            Grid.of("capacityBytes", "usedBytes", "freeBytes", "usedPercent", "chunkservers")
+            Grid.of(
+                    "capacityBytes",
+                    "usedBytes",
+                    "freeBytes",
+                    "usedPercent",
+                    "chunkservers",
+                    "fileBytes",
+                    "trashBytes",
+                    "snapshotBytes")
                 .row(
                     sizes.cell(capacity, options),
                     sizes.cell(used, options),
-                    sizes.cell(free, options),
+                    sizes.cell(disks.freeBytes(), options),
                     capacity == 0 ? 0 : (long) Math.ceil(100.0 * used / capacity),
-                    servers));
+                    disks.chunkservers(),
+                    cell(stored.map(StorageUsage::files)),
+                    cell(stored.map(StorageUsage::trash)),
+                    cell(stored.map(StorageUsage::snapshots))));
     return 0;
+  }
+
+  private @Nullable Object cell(Optional<StorageUsage.Totals> totals) {
+    return totals.map(each -> sizes.cell(each.bytes(), options)).orElse(null);
+  }
+
+  private CapacityInfo capacity(OnceFs fs)
+      throws OnceFsException, CommandFailure, InterruptedException {
+    Optional<CapacityInfo> answer = OptionalRequest.attempt(fs::capacity);
+    if (answer.isPresent()) {
+      return answer.get();
+    }
+    // Older masters tell only administrators, on their admin port.
+    List<JsonNode> live =
+        new Masters(cluster.masters())
+            .servers()
+            .valueStream()
+            .filter(each -> each.path("live").asBoolean())
+            .toList();
+    return new CapacityInfo(
+        live.stream().mapToLong(each -> each.path("capacityBytes").asLong()).sum(),
+        live.stream().mapToLong(each -> each.path("freeBytes").asLong()).sum(),
+        live.size());
+  }
+
+  /**
+   * The disk space is shown even if the masters are too old to sum the files, or have no leader.
+   */
+  private Optional<StorageUsage> usage(OnceFs fs) throws OnceFsException {
+    try {
+      StorageUsage usage = fs.usage();
+      if (!usage.files().exact() || !usage.trash().exact()) {
+        options.say(
+            "warning: the bytes of some open chunks are not counted, because their lengths could"
+                + " not be obtained");
+      }
+      return Optional.of(usage);
+    } catch (UpgradeRequired | Unavailable unknown) {
+      options.say(
+          "warning: the files, trash and snapshots are not counted: " + unknown.getMessage());
+      return Optional.empty();
+    }
   }
 }

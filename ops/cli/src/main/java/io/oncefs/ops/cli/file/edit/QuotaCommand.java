@@ -78,25 +78,45 @@ public final class QuotaCommand {
               description = "A directory or file.")
           String path)
       throws CommandFailure, OnceFsException {
-    Grid grid = Grid.of("names", "maxNames", "bytes", "maxBytes", "path");
+    Grid grid = newGrid();
     try (OnceFs fs = cluster.connect()) {
       String first = fs.stat(path).directory() ? path : ClusterPath.parent(path);
       for (String at = first; at != null; at = at.equals("/") ? null : ClusterPath.parent(at)) {
         QuotaInfo quota = fs.quota(at).orElse(null);
         if (quota != null) {
-          grid.row(
-              quota.names(),
-              quota.maxNames() == QuotaInfo.UNLIMITED ? null : quota.maxNames(),
-              sizes.cell(quota.bytes(), options),
-              quota.maxBytes() == QuotaInfo.UNLIMITED
-                  ? null
-                  : sizes.cell(quota.maxBytes(), options),
-              at);
+          addRow(grid, at, quota, sizes, options);
         }
       }
     }
     options.output().print(grid);
     return 0;
+  }
+
+  @Command(
+      name = "ls",
+      description = "Lists the quotas of all directories that you may read, with their usage.")
+  int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options, @Mixin SizeOptions sizes)
+      throws CommandFailure, OnceFsException {
+    Grid grid = newGrid();
+    try (OnceFs fs = cluster.connect()) {
+      fs.quotas().forEach((path, quota) -> addRow(grid, path, quota, sizes, options));
+    }
+    options.output().print(grid);
+    return 0;
+  }
+
+  private static Grid newGrid() {
+    return Grid.of("names", "maxNames", "bytes", "maxBytes", "path");
+  }
+
+  private static void addRow(
+      Grid grid, String path, QuotaInfo quota, SizeOptions sizes, OutputOptions options) {
+    grid.row(
+        quota.names(),
+        quota.maxNames() == QuotaInfo.UNLIMITED ? null : quota.maxNames(),
+        sizes.cell(quota.bytes(), options),
+        quota.maxBytes() == QuotaInfo.UNLIMITED ? null : sizes.cell(quota.maxBytes(), options),
+        path);
   }
 
   @Command(

@@ -8,6 +8,7 @@ import io.oncefs.client.RetentionInfo;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.SizeOptions;
@@ -144,6 +145,28 @@ public final class RetentionCommand {
       fields.put("setAt", found.map(RetentionInfo::path).orElse(null));
       options.output().print(fields);
     }
+    return 0;
+  }
+
+  @Command(
+      name = "ls",
+      description =
+          "Lists the retentions that are set on paths that you may read. One without limits keeps"
+              + " everything.")
+  int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options, @Mixin SizeOptions sizes)
+      throws CommandFailure, OnceFsException {
+    Grid grid = Grid.of("maxAge", "maxAgeMs", "maxBytes", "path");
+    try (OnceFs fs = cluster.connect()) {
+      fs.retentions()
+          .forEach(
+              (path, limits) ->
+                  grid.row(
+                      limits.maxAge().isZero() ? null : Quantities.format(limits.maxAge()),
+                      limits.maxAge().isZero() ? null : limits.maxAge().toMillis(),
+                      limits.maxBytes() == 0 ? null : sizes.cell(limits.maxBytes(), options),
+                      path));
+    }
+    options.output().print(grid);
     return 0;
   }
 

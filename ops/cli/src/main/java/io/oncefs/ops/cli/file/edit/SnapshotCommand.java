@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
+    subcommands = SnapshotDiffCommand.class,
     description = "Manages read-only copies of directory trees.")
 public final class SnapshotCommand {
   private static final int RESTORE_THREADS = 8;
@@ -217,7 +218,7 @@ public final class SnapshotCommand {
   }
 
   /** Returns null if the user does not own the snapshot, because the masters then omit it. */
-  private static @Nullable SnapshotInfo snapshotOf(OnceFs fs, String path) throws OnceFsException {
+  static @Nullable SnapshotInfo snapshotOf(OnceFs fs, String path) throws OnceFsException {
     for (SnapshotInfo each : fs.snapshots()) {
       if ((path + "/").startsWith(each.path() + "/")) {
         return each;

@@ -17,18 +17,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code trash}: frees the space of deleted files. */
+/** {@code trash}: lists deleted files and frees their space. */
 @Command(
     name = "trash",
     mixinStandardHelpOptions = true,
-    description = "Frees the space that deleted files use.")
+    subcommands = TrashListCommand.class,
+    description = "Lists deleted files, and frees the space that they use.")
 public final class TrashCommand {
   @Command(
       name = "empty",
       mixinStandardHelpOptions = true,
       description =
           "Permanently removes deleted files and frees their space. To see what is in the trash,"
-              + " run `oncefs undelete --list`.")
+              + " run `oncefs trash ls`.")
   int empty(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,

@@ -63,10 +63,10 @@ class UsageListingsTest {
             + " -Doncefs.tls.dir="
             + CERTIFICATES.get(user);
     return CommandResult.run((line + options).split(" "));
-}
+  }
 
-private static JsonNode run(int exit, String user, String line) throws IOException {
-CommandResult result = command(user, line);
+  private static JsonNode run(int exit, String user, String line) throws IOException {
+    CommandResult result = command(user, line);
     assertEquals(exit, result.exit(), line + ": " + result);
     return result.json();
   }

@@ -1,6 +1,5 @@
 package io.oncefs.ops.monitoring;
 
-import io.oncefs.client.FileSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.client.Transaction;
@@ -181,7 +181,7 @@ class MonitoringTest {
     new Random(1).nextBytes(binary);
     binary[5] = 0;
     fs.create("/data.bin", new FileSettings(0, 0, 4 << 20));
-fs.append("/data.bin", binary);
+    fs.append("/data.bin", binary);
     fs.trim("/data.bin", 5);
     Transaction open = fs.transaction(hostile, 7);
     try (Browser browser = new Browser(directory)) {

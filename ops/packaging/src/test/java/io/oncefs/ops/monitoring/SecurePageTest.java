@@ -1,11 +1,11 @@
 package io.oncefs.ops.monitoring;
 
-import io.oncefs.client.Transaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaInfo;
+import io.oncefs.client.Transaction;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
@@ -65,8 +65,8 @@ class SecurePageTest {
         admin.setQuota("/bob", 60, QuotaInfo.UNLIMITED);
         admin.createSnapshot("/bob/secret", "/bob/monday");
         Transaction nightly = admin.transaction("nightly", 1);
-nightly.append("/bob/plans", new byte[1]);
-nightly.prepare();
+        nightly.append("/bob/plans", new byte[1]);
+        nightly.prepare();
       }
       browser.open("https://" + cluster.endpoints().get(0).http() + "/");
       browser.awaitText("files", "no client certificate or bearer token");

@@ -39,8 +39,8 @@ final class TrashListCommand implements Callable<Integer> {
   public Integer call() throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       List<String> matches = TrashGlobs.expand(fs, path);
-// Without a match, it may still be the literal name of a directory above the deletions.
-print(fs, matches.isEmpty() ? List.of(path) : matches, options, sizes);
+      // Without a match, it may still be the literal name of a directory above the deletions.
+      print(fs, matches.isEmpty() ? List.of(path) : matches, options, sizes);
     }
     return ExitCode.OK.number();
   }

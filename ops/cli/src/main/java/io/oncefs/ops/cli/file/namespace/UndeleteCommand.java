@@ -1,8 +1,8 @@
 package io.oncefs.ops.cli.file.namespace;
 
-import io.oncefs.client.NotFound;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
@@ -74,9 +74,12 @@ public final class UndeleteCommand implements Callable<Integer> {
     // Sorted, so that a directory is back before what was deleted from it earlier.
     Set<String> matches = new TreeSet<>();
     for (String each : paths) {
-List<String> found = TrashGlobs.expand(fs, each);
-if (found.isEmpty()) { throw new NotFound("nothing in the trash matches " + each + "; see `oncefs trash ls`"); }
-matches.addAll(found); }
+      List<String> found = TrashGlobs.expand(fs, each);
+      if (found.isEmpty()) {
+        throw new NotFound("nothing in the trash matches " + each + "; see `oncefs trash ls`");
+      }
+      matches.addAll(found);
+    }
     String first = paths.get(0);
     if (paths.size() == 1 && matches.equals(Set.of(first))) {
       FileInfo restored = fs.undelete(first, to.isEmpty() ? first : to);

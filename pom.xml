@@ -68,6 +68,7 @@
     <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
+    <aws-sdk.version>2.61.4</aws-sdk.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <xchart.version>3.8.8</xchart.version>
     <jspecify.version>1.0.1</jspecify.version>

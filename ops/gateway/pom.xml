@@ -19,7 +19,6 @@
     <!-- S3Proxy's API changes between releases. The other three are the versions that it was built with. -->
     <s3proxy.version>4.1.0</s3proxy.version>
     <jetty.version>12.1.16</jetty.version>
-    <aws-sdk.version>2.61.4</aws-sdk.version>
     <jackson3.version>3.3.1</jackson3.version>
     <aws-transfer-manager.version>2.59.7</aws-transfer-manager.version>
   </properties>
@@ -77,12 +76,6 @@
       <groupId>io.oncefs</groupId>
       <artifactId>oncefs-protocol</artifactId>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <version>${aws-sdk.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -263,6 +263,54 @@ tests:
               runbook: ops/docs/monitoring.md#oncefstransactionstuck
       - {alertname: OnceFSTransactionStuck, eval_time: 60m, exp_alerts: []}
 
+  - name: TierFailing
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_tiers_failing{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSTierFailing, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSTierFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: Calls to the bucket of a tier fail.
+              runbook: ops/docs/monitoring.md#oncefstierfailing
+      - {alertname: OnceFSTierFailing, eval_time: 60m, exp_alerts: []}
+
+  - name: TierDamaged
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_tier_images_damaged{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSTierDamaged, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSTierDamaged
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: critical}
+            exp_annotations:
+              summary: An object in a tier is damaged or missing.
+              runbook: ops/docs/monitoring.md#oncefstierdamaged
+      - {alertname: OnceFSTierDamaged, eval_time: 60m, exp_alerts: []}
+
+  - name: TierBacklog
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_tier_backlog_bytes{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1000x400 0x40
+    alert_rule_test:
+      - {alertname: OnceFSTierBacklog, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSTierBacklog
+        eval_time: 395m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: Chunks have been waiting for six hours to move into or out of a tier.
+              runbook: ops/docs/monitoring.md#oncefstierbacklog
+      - {alertname: OnceFSTierBacklog, eval_time: 420m, exp_alerts: []}
+
   - name: CertificateExpiring
     interval: 1m
     input_series:

@@ -118,6 +118,33 @@ groups:
           summary: "A prepared transaction waits for its decision."
           runbook: ops/docs/monitoring.md#oncefstransactionstuck
 
+      - alert: OnceFSTierFailing
+        expr: max by (cluster) (oncefs_master_tiers_failing) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Calls to the bucket of a tier fail."
+          runbook: ops/docs/monitoring.md#oncefstierfailing
+
+      - alert: OnceFSTierDamaged
+        expr: max by (cluster) (oncefs_master_tier_images_damaged) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "An object in a tier is damaged or missing."
+          runbook: ops/docs/monitoring.md#oncefstierdamaged
+
+      - alert: OnceFSTierBacklog
+        expr: max by (cluster) (oncefs_master_tier_backlog_bytes) > 0
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Chunks have been waiting for six hours to move into or out of a tier."
+          runbook: ops/docs/monitoring.md#oncefstierbacklog
+
       - alert: OnceFSCertificateExpiring
         expr: oncefs_security_certificate_expiry_seconds < 14 * 86400
         for: 10m

@@ -7,6 +7,7 @@ import io.oncefs.chunk.engine.EngineSettings;
 import io.oncefs.chunk.maintenance.CopySettings;
 import io.oncefs.chunk.maintenance.ScrubSettings;
 import io.oncefs.chunk.store.StoreSettings;
+import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.config.MasterList;
@@ -71,7 +72,12 @@ public record ChunkConfig(
             new CopySettings(config.getInt("copies"), config.getBytes("copy-bytes-per-second")),
             new ScrubSettings(
                 config.getBytes("scrub-bytes-per-second"),
-                config.getDuration("scrub-gap").toNanos()));
+                config.getDuration("scrub-gap").toNanos()),
+            new TierSettings(
+                config.getString("tier-credentials"),
+                config.getBytes("tier-bytes-per-second"),
+                config.getBytes("tier-cache"),
+                TierSettings.BLOCK_BYTES));
     return new ChunkConfig(
         node,
         bind.isEmpty()

@@ -23,6 +23,9 @@ import io.oncefs.chunk.maintenance.Scrubber;
 import io.oncefs.chunk.maintenance.SealApplier;
 import io.oncefs.chunk.maintenance.SpaceReclaimer;
 import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.tier.BucketClient;
+import io.oncefs.chunk.tier.ImageReads;
+import io.oncefs.chunk.tier.TierTasks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
@@ -92,6 +95,8 @@ public final class ChunkNode implements ChunkService {
   private final ReplicaCommandExecutor commands;
   private final DamageReporter damageReporter;
   private final Scrubber scrubber;
+  private final ImageReads images;
+  private final TierTasks tierTasks;
   private final Membership membership = new Membership();
   private final Consumer<String> onRejected;
   private volatile boolean registered;
@@ -108,6 +113,7 @@ public final class ChunkNode implements ChunkService {
       ChunkCalls calls,
       MasterCalls masters,
       ChunkStore store,
+      BucketClient buckets,
       IntFunction<Committer> committers,
       NodeSettings settings,
       EngineMeter meter,
@@ -148,6 +154,16 @@ public final class ChunkNode implements ChunkService {
     this.commands =
         new ReplicaCommandExecutor(
             control, leader, store, engine::drop, copier, reclaimer::schedule);
+    this.images =
+        new ImageReads(
+            host,
+            control,
+            leader,
+            store.cluster(),
+            buckets,
+            settings.tiers(),
+            chunk -> leader.ask(new MasterRequest.ReportDamage(chunk, store.store()), noted -> {}));
+    this.tierTasks = new TierTasks(host, control, store, engine, buckets, settings.tiers());
   }
 
   /**
@@ -176,8 +192,10 @@ public final class ChunkNode implements ChunkService {
       // A master has just issued this id, and cannot be asked about it before it is published.
       chunkIdBound.observe(request.chunk().value());
       engine.request(request, answer);
+    } else if (request instanceof ChunkRequest.TierTask task) {
+      tierTasks.handle(task, answer);
     } else if (request instanceof ListReplicas || chunkIdBound.isPlausible(request.chunk())) {
-      engine.request(request, answer);
+      engine.request(request, images.orImage(request, answer));
     } else {
       answer.accept(
           new Refused(
@@ -195,7 +213,7 @@ public final class ChunkNode implements ChunkService {
     if (refusal != null) {
       answer.accept(refusal);
     } else {
-      engine.read(request, answer);
+      engine.read(request, images.orImage(request, answer));
     }
   }
 
@@ -235,6 +253,8 @@ public final class ChunkNode implements ChunkService {
     scrubber.close(countDown);
     control.execute(
         () -> {
+          images.close();
+          tierTasks.close();
           control.close();
           engine.close(countDown);
         });
@@ -383,6 +403,11 @@ public final class ChunkNode implements ChunkService {
       if (floor >= store.floor() + FLOOR_STEP) {
         engine.raiseFloor(floor);
       }
+    }
+
+    @Override
+    public void tiersDefined() {
+      images.enable();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.ChunkStoreProvider;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoreUnusable;
+import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.common.DescriptorBudget;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.rpc.ChunkService;
@@ -56,6 +57,7 @@ public final class ChunkServer implements AutoCloseable {
       ChunkConfig config,
       Credentials credentials,
       ChunkStore store,
+      BucketClient buckets,
       RealHost host,
       Consumer<String> onRejected)
       throws IOException {
@@ -71,6 +73,7 @@ public final class ChunkServer implements AutoCloseable {
             chunkCalls,
             masterCalls,
             store,
+            buckets,
             shard -> new DiskCommitter(host.newLoop("disk-" + shard), store),
             config.node(),
             new DropwizardMeter(metrics),
@@ -136,11 +139,12 @@ public final class ChunkServer implements AutoCloseable {
    *     remedy
    */
   public static ChunkServer start(
-      ChunkConfig config, FaultHandler faults, Consumer<String> onRejected) throws IOException {
+      ChunkConfig config, BucketClient buckets, FaultHandler faults, Consumer<String> onRejected)
+      throws IOException {
     Credentials credentials = Credentials.forServer(config.tls(), CallContext.Role.CHUNKSERVER);
     ChunkStore store = provider(config.storeKind()).open(config.directory(), config.store());
     ChunkServer server =
-        new ChunkServer(config, credentials, store, new RealHost(faults), onRejected);
+        new ChunkServer(config, credentials, store, buckets, new RealHost(faults), onRejected);
     try {
       server.node.start();
     } catch (RuntimeException failed) {

@@ -4,6 +4,7 @@ import io.oncefs.chunk.core.context.CoreSettings;
 import io.oncefs.chunk.engine.EngineSettings;
 import io.oncefs.chunk.maintenance.CopySettings;
 import io.oncefs.chunk.maintenance.ScrubSettings;
+import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Checks;
 import java.util.List;
 
@@ -25,7 +26,8 @@ public record NodeSettings(
     EngineSettings engine,
     CoreSettings core,
     CopySettings copies,
-    ScrubSettings scrub) {
+    ScrubSettings scrub,
+    TierSettings tiers) {
   public NodeSettings {
     masters = List.copyOf(masters);
     Checks.argument(!masters.isEmpty(), "a chunkserver needs the address of at least one master");
@@ -42,16 +44,22 @@ public record NodeSettings(
         EngineSettings.DEFAULT,
         CoreSettings.DEFAULT,
         CopySettings.DEFAULT,
-        ScrubSettings.DEFAULT);
+        ScrubSettings.DEFAULT,
+        TierSettings.DEFAULT);
   }
 
   public NodeSettings withCore(CoreSettings changed) {
     return new NodeSettings(
-        masters, address, httpAddress, rack, heartbeatNanos, engine, changed, copies, scrub);
+        masters, address, httpAddress, rack, heartbeatNanos, engine, changed, copies, scrub, tiers);
   }
 
   public NodeSettings withScrub(ScrubSettings changed) {
     return new NodeSettings(
-        masters, address, httpAddress, rack, heartbeatNanos, engine, core, copies, changed);
+        masters, address, httpAddress, rack, heartbeatNanos, engine, core, copies, changed, tiers);
+  }
+
+  public NodeSettings withTiers(TierSettings changed) {
+    return new NodeSettings(
+        masters, address, httpAddress, rack, heartbeatNanos, engine, core, copies, scrub, changed);
   }
 }

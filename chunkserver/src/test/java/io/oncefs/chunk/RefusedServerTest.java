@@ -11,6 +11,7 @@ import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
+import io.oncefs.chunk.tier.MemoryBucket;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Generation;
@@ -69,6 +70,7 @@ class RefusedServerTest {
             (to, request, timeoutNanos, listener) -> {},
             (master, request, timeoutNanos, listener) -> onRequest(request, listener),
             opened,
+            new MemoryBucket(),
             shard -> new ImmediateCommitter(opened),
             NodeSettings.of(List.of("master"), "here:1"),
             EngineMeter.NONE,

@@ -11,6 +11,8 @@ import io.oncefs.chunk.maintenance.ScrubSettings;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
+import io.oncefs.chunk.tier.MemoryBucket;
+import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
@@ -149,13 +151,15 @@ final class TestCluster {
               new EngineSettings(2, 1, 4 << 20, 1_000),
               CoreSettings.DEFAULT,
               CopySettings.DEFAULT,
-              ScrubSettings.DEFAULT);
+              ScrubSettings.DEFAULT,
+              TierSettings.DEFAULT);
       node =
           new ChunkNode(
               host,
               network.chunkCallsOf(address),
               network.masterCallsOf(address),
               store,
+              new MemoryBucket(),
               shard -> new SlowCommitter(this),
               settings,
               EngineMeter.NONE,

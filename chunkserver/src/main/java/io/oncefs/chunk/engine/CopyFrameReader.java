@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a replica's batches for re-replication, a few at a time. */
-final class CopyFrameReader {
+public final class CopyFrameReader {
   /** A frame ends after the batch that reaches this limit or the one on records. */
   private static final int BATCHES_MAX = 1_024;
 
@@ -38,7 +38,7 @@ final class CopyFrameReader {
   }
 
   /** Returns the requested batches, or null if the store does not have them. */
-  static @Nullable Batches next(ChunkStore store, FetchBatches request)
+  public static @Nullable Batches next(ChunkStore store, FetchBatches request)
       throws ReadFailed, StoreDamaged {
     long end = request.sealedAt().lsn();
     if (request.fromLsn() >= end) {

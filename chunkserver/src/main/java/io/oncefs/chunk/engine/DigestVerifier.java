@@ -105,7 +105,8 @@ public final class DigestVerifier {
     return Outcome.IN_PROGRESS;
   }
 
-  private static boolean bytesMatch(Batch batch) {
+  /** Whether the payload matches the checksums of the batch's records. */
+  public static boolean bytesMatch(Batch batch) {
     int offset = 0;
     for (IdempotencyRecord each : batch.records()) {
       if (each.kind() == RecordKind.APPEND) {

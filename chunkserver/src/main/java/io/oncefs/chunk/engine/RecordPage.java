@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Collects one page of the recorded results that match a request. */
-final class RecordPage implements ChunkStore.RecordVisitor {
+public final class RecordPage implements ChunkStore.RecordVisitor {
   private final FindRecords request;
   private final List<RecordedResult> results = new ArrayList<>();
   private final long end;
@@ -22,7 +22,7 @@ final class RecordPage implements ChunkStore.RecordVisitor {
   /**
    * @param committed the LSN at which the search ends
    */
-  RecordPage(FindRecords request, long committed) {
+  public RecordPage(FindRecords request, long committed) {
     this.request = request;
     this.end = committed;
     this.nextLsn = Math.max(request.fromLsn(), committed);
@@ -31,17 +31,22 @@ final class RecordPage implements ChunkStore.RecordVisitor {
 
   @Override
   public boolean batch(Position before, List<IdempotencyRecord> records) {
+    return add(before.lsn(), records);
+  }
+
+  /** Collects the matches of one batch, and returns false if the page is full. */
+  public boolean add(long lsn, List<IdempotencyRecord> records) {
     for (IdempotencyRecord each : records) {
       if (matches(each)) {
         if (results.size() == request.max()) {
           complete = false;
-          nextLsn = before.lsn();
+          nextLsn = lsn;
           return false;
         }
         results.add(resultOf(each));
       }
     }
-    cursor = before.lsn() + 1;
+    cursor = lsn + 1;
     return true;
   }
 
@@ -62,7 +67,7 @@ final class RecordPage implements ChunkStore.RecordVisitor {
     return !complete || cursor >= end;
   }
 
-  ChunkReply reply(boolean sealed) {
+  public ChunkReply reply(boolean sealed) {
     return new ChunkReply.FoundRecords(results, complete, sealed, nextLsn);
   }
 

@@ -54,7 +54,8 @@ final class CopyTask {
     this.sealedAt = decided == null ? Position.ZERO : decided;
     this.sources =
         order.chunk().description().replicas().stream()
-            .filter(each -> !each.store().equals(self))
+            // This server can serve itself from the chunk's image.
+            .filter(each -> !each.store().equals(self) || !order.chunk().tier().isEmpty())
             .toList();
     this.source = firstSource;
   }

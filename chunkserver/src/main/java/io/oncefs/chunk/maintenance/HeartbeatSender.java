@@ -140,6 +140,9 @@ public final class HeartbeatSender {
       lease.renew(sentNanos, answer.leaseMillis());
       registration.onHeartbeatReply(answer);
       membership.floor(answer.floor().value());
+      if (answer.hasTiers()) {
+        membership.tiersDefined();
+      }
       if (answer.leader()) {
         sealApplier.apply(answer.seals());
         if (answer.ordersWait()) {

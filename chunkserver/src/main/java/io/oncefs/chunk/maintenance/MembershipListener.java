@@ -21,4 +21,7 @@ public interface MembershipListener {
 
   /** The leading master has copy or delete commands for this server. */
   void commandsPending();
+
+  /** The cluster has a tier. */
+  void tiersDefined();
 }

@@ -639,6 +639,40 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Sets where the sealed chunks of a file, or of all files below a directory, are stored. The
+   * chunks move in the background, also out of a tier. A chunk that several files share follows the
+   * warmest of them.
+   *
+   * @throws InvalidArgument if the tier is not defined, or the age is negative
+   * @throws NotFound if the path does not exist
+   * @throws PermissionDenied if the caller is not an administrator
+   * @throws UpgradeRequired below feature level 5
+   */
+  public void setStoragePolicy(String path, StoragePolicy policy) throws OnceFsException {
+    properties.setPolicy(path, policy);
+  }
+
+  /**
+   * Removes a path's own storage policy, so that it inherits that of its directory.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws PermissionDenied if the caller is not an administrator
+   * @throws UpgradeRequired below feature level 5
+   */
+  public void clearStoragePolicy(String path) throws OnceFsException {
+    properties.set(path, (request, at) -> new FileChange.SetPolicy(request, at, null));
+  }
+
+  /**
+   * Returns the storage policy that applies to a path, if any. Without one, chunks are replicated.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public Optional<StoragePolicyInfo> storagePolicy(String path) throws OnceFsException {
+    return properties.policy(path);
+  }
+
+  /**
    * Limits what a directory tree may hold, as {@link QuotaInfo} counts it. The masters count the
    * tree once, which takes longer for a large one. A tree that already exceeds the quota can only
    * shrink.

@@ -3,11 +3,13 @@ package io.oncefs.client;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.Tier;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** Reads and sets attributes, retention and quotas. */
@@ -147,5 +150,25 @@ final class PropertyClient {
     return quota == null || usage == null
         ? Optional.empty()
         : Optional.of(new QuotaInfo(usage.names(), usage.bytes(), quota.names(), quota.bytes()));
+  }
+
+  void setPolicy(String path, StoragePolicy policy) throws OnceFsException {
+    if (policy.after().isNegative() || policy.tier().length() > Tier.NAME_LENGTH_MAX) {
+      throw new InvalidArgument(
+          "a policy needs the name of a tier, and an age that is not negative");
+    }
+    FileProperties.Policy checked =
+        new FileProperties.Policy(policy.tier(), TimeUnit.MILLISECONDS.convert(policy.after()));
+    set(path, (request, at) -> new FileChange.SetPolicy(request, at, checked));
+  }
+
+  Optional<StoragePolicyInfo> policy(String path) throws OnceFsException {
+    FileProperties found = get(path);
+    return Optional.ofNullable(found.policy())
+        .map(
+            each ->
+                new StoragePolicyInfo(
+                    new StoragePolicy(each.tier(), Duration.ofMillis(each.afterMillis())),
+                    found.policyPath()));
   }
 }

@@ -9,6 +9,7 @@ import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.Tier;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,8 @@ final class ReaderFactory {
               new ChunkLocation(
                   from,
                   to - from,
-                  each.description().replicas().stream().map(ReplicaLocation::address).toList()));
+                  each.description().replicas().stream().map(ReplicaLocation::address).toList(),
+                  each.tier().isEmpty() ? Tier.REPLICATED : each.tier()));
           at = to;
         }
       }

@@ -14,9 +14,19 @@ import org.jspecify.annotations.Nullable;
  *     where the chunk was written, which differs from where it is used if it is shared.
  * @param sealedAt null while it is open
  * @param extent null if the file uses the whole chunk, at the offset where it was written
+ * @param tier the tier that has the chunk's image; empty if none. The description then also names
+ *     servers that read the image for a client.
  */
 public record ChunkInfo(
-    ChunkDescription description, @Nullable Position sealedAt, @Nullable Extent extent) {
+    ChunkDescription description,
+    @Nullable Position sealedAt,
+    @Nullable Extent extent,
+    String tier) {
+  public ChunkInfo(
+      ChunkDescription description, @Nullable Position sealedAt, @Nullable Extent extent) {
+    this(description, sealedAt, extent, "");
+  }
+
   public ChunkInfo(ChunkDescription description, @Nullable Position sealedAt) {
     this(description, sealedAt, null);
   }

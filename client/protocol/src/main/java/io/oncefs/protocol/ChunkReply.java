@@ -184,6 +184,20 @@ public sealed interface ChunkReply {
     }
   }
 
+  /**
+   * Answers {@code ListImages} and {@code UploadImage}.
+   *
+   * @param next where the next page starts; empty if this is the last one
+   */
+  record Images(List<StoredImage> images, String next) implements ChunkReply {
+    public Images {
+      images = List.copyOf(images);
+    }
+  }
+
+  /** An image in a bucket, with the size of its object. */
+  record StoredImage(ImageId id, long bytes) {}
+
   /** Answers {@code Inspect}. */
   record Inspected(
       ReplicaState state, Position prepared, long committed, @Nullable ChunkDescription description)

@@ -321,7 +321,7 @@ public sealed interface ChunkRequest {
   }
 
   /** Asks the primary of the tail for the committed length. */
-  @SentBy(CLIENT)
+  @SentBy({CLIENT, MASTER})
   record CommittedLength(ChunkId chunk) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -396,6 +396,94 @@ public sealed interface ChunkRequest {
     @Override
     public Lane lane() {
       return Lane.CONTROL;
+    }
+  }
+
+  /**
+   * A task in a tier's bucket. While it runs, the reply is {@code IN_HAND}, and the caller repeats
+   * the request. A refusal has the detail {@link #BUCKET_FAILED} if a call to the bucket failed.
+   */
+  sealed interface TierTask extends ChunkRequest {
+    long BUCKET_FAILED = 1;
+
+    Tier tier();
+
+    /** Returns the first chunk id for a task that concerns no chunk. */
+    @Override
+    default ChunkId chunk() {
+      return new ChunkId(1);
+    }
+
+    @Override
+    default Lane lane() {
+      return Lane.CONTROL;
+    }
+  }
+
+  /** Asks a server to write, read, list and delete a small object. The reply is {@code Done}. */
+  @SentBy(MASTER)
+  record ProbeTier(Tier tier) implements TierTask {}
+
+  /**
+   * Lists the cluster's images in a bucket, by ascending name.
+   *
+   * @param startAfter {@link ChunkReply.Images#next} of the previous page; empty for the first page
+   * @param max the page size, up to {@link io.oncefs.common.Limits#PAGE_MAX}
+   */
+  @SentBy(MASTER)
+  record ListImages(Tier tier, String startAfter, int max) implements TierTask {}
+
+  /**
+   * Asks a valid replica to upload its image. The reply is {@link ChunkReply.Images} with that
+   * image.
+   */
+  @SentBy(MASTER)
+  record UploadImage(Tier tier, ImageId id, Position sealedAt) implements TierTask {
+    @Override
+    public ChunkId chunk() {
+      return id.chunk();
+    }
+  }
+
+  /**
+   * Asks a server to download a whole image and compare it with the seal. The reply is {@code Done}
+   * or {@code CORRUPT}.
+   */
+  @SentBy({MASTER, ADMIN})
+  record VerifyImage(ImageLocation image) implements TierTask {
+    @Override
+    public Tier tier() {
+      return image.tier();
+    }
+
+    @Override
+    public ChunkId chunk() {
+      return image.id().chunk();
+    }
+  }
+
+  /**
+   * Asks a server to store an image as a sealed replica, because restored masters show its chunk as
+   * open. The reply is {@code Done}, or {@code CORRUPT} if the image is damaged.
+   */
+  @SentBy(MASTER)
+  record RecallImage(ImageLocation image) implements TierTask {
+    @Override
+    public Tier tier() {
+      return image.tier();
+    }
+
+    @Override
+    public ChunkId chunk() {
+      return image.id().chunk();
+    }
+  }
+
+  /** Asks a server to delete images, which need not exist. The reply is {@code Done}. */
+  @SentBy(MASTER)
+  record DeleteImages(Tier tier, List<ImageId> ids) implements TierTask {
+    public DeleteImages {
+      ids = List.copyOf(ids);
     }
   }
 }

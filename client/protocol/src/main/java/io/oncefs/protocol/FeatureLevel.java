@@ -14,11 +14,13 @@ public enum FeatureLevel {
   V2,
   /** Adds transactions, permissions and tokens. The newest level of version 0.1.0. */
   V3,
-  /** The newest level of version 0.2.0. */
-  V4;
+  /** Adds small transactions and small files. */
+  V4,
+  /** Adds tiers, storage policies and chunk images. The newest level of version 0.2.0. */
+  V5;
 
   /** The newest level that this build supports. */
-  public static final FeatureLevel LATEST = V4;
+  public static final FeatureLevel LATEST = V5;
 
   /** What a server of version 0.1.0 reports as its newest level. */
   public static final int NOT_REPORTED = 0;

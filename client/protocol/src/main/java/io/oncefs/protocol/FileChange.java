@@ -172,6 +172,20 @@ public sealed interface FileChange extends MasterRequest.Change {
       implements FileChange {}
 
   /**
+   * Sets the storage policy of a file or a directory tree.
+   *
+   * @param policy null to inherit it
+   */
+  @SentBy(CLIENT)
+  record SetPolicy(RequestId request, String path, FileProperties.@Nullable Policy policy)
+      implements FileChange {
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V5;
+    }
+  }
+
+  /**
    * Sets the quota of a directory tree.
    *
    * @param quota null to remove it

@@ -80,4 +80,8 @@ public record FileLayout(
 
   /** The file's truncation with this number, counted from 1, and the length that it left. */
   public record Cut(long number, long length) {}
+
+  public FileLayout withLastChunk(ChunkInfo chunk) {
+    return new FileLayout(firstOffset, sealedLength, finished, truncations, chunk);
+  }
 }

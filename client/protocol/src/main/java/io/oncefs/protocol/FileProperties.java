@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param usage what lies below it; null unless it is a directory whose usage the masters count,
  *     which they do in every tree with a quota
  * @param saved null unless it is in a snapshot that was taken at {@link FeatureLevel#V4} or later
+ * @param policy the storage policy that applies; null if none
+ * @param policyPath where that policy is set
  */
 public record FileProperties(
     List<Attribute> attributes,
@@ -25,7 +27,9 @@ public record FileProperties(
     String retentionPath,
     @Nullable Quota quota,
     @Nullable Usage usage,
-    @Nullable Saved saved) {
+    @Nullable Saved saved,
+    @Nullable Policy policy,
+    String policyPath) {
   public FileProperties {
     attributes = List.copyOf(attributes);
   }
@@ -39,6 +43,25 @@ public record FileProperties(
       @Nullable Usage usage) {
     this(attributes, retention, retentionPath, quota, usage, null);
   }
+
+  /** Creates the properties of a path without a storage policy. */
+  public FileProperties(
+      List<Attribute> attributes,
+      @Nullable Retention retention,
+      String retentionPath,
+      @Nullable Quota quota,
+      @Nullable Usage usage,
+      @Nullable Saved saved) {
+    this(attributes, retention, retentionPath, quota, usage, saved, null, "");
+  }
+
+  /**
+   * Says where sealed chunks are stored.
+   *
+   * @param tier the name of a tier, or {@link Tier#REPLICATED}
+   * @param afterMillis how long after its seal a chunk moves there, in cluster time
+   */
+  public record Policy(String tier, long afterMillis) {}
 
   /**
    * What a snapshot records about the original of an entry, but does not apply to the entry.

@@ -151,6 +151,7 @@ public sealed interface MasterReply {
    * @param seals the decisions that the server has not confirmed yet; only from the leader
    * @param floor no chunk with a lower id will be opened
    * @param ordersWait whether {@link MasterRequest.FetchOrders} has orders for the server
+   * @param hasTiers whether the cluster has a tier, so that a chunk may be read from its image
    */
   record HeartbeatAnswer(
       Generation registered,
@@ -159,10 +160,23 @@ public sealed interface MasterReply {
       long leaseMillis,
       List<SealOrder> seals,
       ChunkId floor,
-      boolean ordersWait)
+      boolean ordersWait,
+      boolean hasTiers)
       implements MasterReply {
     public HeartbeatAnswer {
       seals = List.copyOf(seals);
+    }
+
+    /** Creates the answer of a cluster without tiers. */
+    public HeartbeatAnswer(
+        Generation registered,
+        @Nullable Id128 startId,
+        boolean leader,
+        long leaseMillis,
+        List<SealOrder> seals,
+        ChunkId floor,
+        boolean ordersWait) {
+      this(registered, startId, leader, leaseMillis, seals, floor, ordersWait, false);
     }
   }
 
@@ -255,6 +269,23 @@ public sealed interface MasterReply {
 
   /** Wraps any reply to an authenticated caller. The transport passes on only the inner reply. */
   record Granted(MasterReply reply, Grant grant) implements MasterReply {}
+
+  /** Answers {@code LocateImage}. */
+  record Image(ImageLocation location) implements MasterReply {}
+
+  /**
+   * Answers {@code ListTiers}.
+   *
+   * @param replicatedBytes the size of the sealed chunks that have replicas, each counted once; -1
+   *     until the leader has scanned them, which it does only if there is a tier
+   */
+  record Tiers(List<TierStatus> tiers, long replicatedBytes) implements MasterReply {
+    public static final Tiers NONE = new Tiers(List.of(), -1);
+
+    public Tiers {
+      tiers = List.copyOf(tiers);
+    }
+  }
 
   /** Answers {@code ListServers}. */
   record Servers(List<ServerInfo> servers) implements MasterReply {

@@ -31,7 +31,8 @@ public sealed interface MasterRequest {
           Touch,
           FileChange,
           TransactionChange,
-          SecurityChange {
+          SecurityChange,
+          TierChange {
     RequestId request();
 
     /** Returns the feature level that a cluster needs to log this change. */
@@ -432,6 +433,14 @@ public sealed interface MasterRequest {
   /** Asks as whom the master has authenticated the caller. */
   @SentBy({CLIENT, CHUNKSERVER, MASTER})
   record WhoAmI() implements MasterRequest {}
+
+  /** Reads where the image of a chunk is. */
+  @SentBy({CHUNKSERVER, ADMIN})
+  record LocateImage(ChunkId chunk) implements Query {}
+
+  /** Asks the leader for the tiers and their state. */
+  @SentBy(ADMIN)
+  record ListTiers() implements MasterRequest {}
 
   /** Lists the chunkservers as the answering master sees them. */
   @SentBy(ADMIN)

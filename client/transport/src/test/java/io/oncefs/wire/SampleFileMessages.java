@@ -38,7 +38,7 @@ final class SampleFileMessages {
   private static final RequestId ID = SampleValues.REQUEST;
   private static final List<Attribute> ATTRIBUTES =
       List.of(new Attribute("empty", Slice.EMPTY), new Attribute("\u00e9", SampleValues.WINDOW));
-  private static final FileStatus TRIMMED =
+  static final FileStatus TRIMMED =
       new FileStatus(
           "/f",
           SampleValues.FILE,

@@ -98,6 +98,7 @@ public final class SampleMessages {
     all.add(new ChunkRequest.PrepareParts(CHUNK, MAX_LONG, Slice.of(new byte[] {1, 2}), -5));
     all.add(new ChunkRequest.CommitParts(CHUNK, MAX_LONG));
     all.add(new ChunkRequest.StoreSealed(FIRST_CHUNK, WINDOW, -5));
+    all.addAll(SampleTierMessages.tasks());
     all.add(new ChunkRequest.Fence(CHUNK));
     all.add(new ChunkRequest.Sealed(CHUNK, FAR));
     all.add(new ChunkRequest.OpenChunk(NEXT_CHUNK));
@@ -139,6 +140,7 @@ public final class SampleMessages {
 
   public static List<ChunkReply> chunkReplies() {
     List<ChunkReply> all = new ArrayList<>();
+    all.add(SampleTierMessages.images());
     Refused full = new Refused(Refused.Code.OVERLOADED, 0, "");
     List<AppendOutcome> outcomes =
         Arrays.stream(AppendOutcome.Kind.values())
@@ -196,6 +198,7 @@ public final class SampleMessages {
     all.addAll(SampleFileMessages.requests());
     all.addAll(SampleTransactionMessages.requests());
     all.addAll(SampleSecurityMessages.requests());
+    all.addAll(SampleTierMessages.requests());
     all.add(new MasterRequest.CreateFile(zero, "", FileOptions.DEFAULT, false, true));
     all.add(new MasterRequest.MakeDirectory(REQUEST, "/a/b", true));
     all.add(new MasterRequest.Rename(REQUEST, "/a", LONGEST_PATH, false));
@@ -269,6 +272,7 @@ public final class SampleMessages {
     all.addAll(SampleFileMessages.replies());
     all.addAll(SampleTransactionMessages.replies());
     all.addAll(SampleSecurityMessages.replies());
+    all.addAll(SampleTierMessages.replies());
     all.add(new MasterReply.Status(ROOT));
     all.add(new MasterReply.Status(STATUS));
     all.add(new MasterReply.Deleted(MAX_LONG));

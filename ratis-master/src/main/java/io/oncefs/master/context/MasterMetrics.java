@@ -66,6 +66,11 @@ public final class MasterMetrics {
     registry.counter(PREFIX + "alarms").inc();
   }
 
+  /** Counts a task that failed because of a tier's bucket. */
+  public void tierError() {
+    registry.counter(PREFIX + "tier-errors").inc();
+  }
+
   /** Counts a replica that was found to be damaged, different or lost. */
   public void badReplica() {
     registry.counter(PREFIX + "bad-replicas").inc();

@@ -16,17 +16,23 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.core.tiers.TierTables;
+import io.oncefs.master.core.tiers.TierTables.ObjectKey;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.MaxSubtreePath;
 import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.TierRow;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.model.UsageRow;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.ImageId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,6 +71,7 @@ public final class Invariants {
     check.checkChunks();
     check.checkValidReplicaIndex();
     check.checkOrders();
+    check.checkImages();
     check.broken.addAll(new TransactionIndex(rows).broken());
     return check.broken;
   }
@@ -324,6 +331,37 @@ public final class Invariants {
     }
   }
 
+  /**
+   * Checks that images belong to sealed chunks, are not garbage, and add up to the totals of their
+   * tiers.
+   */
+  private void checkImages() {
+    Map<String, TierRow> totals = new HashMap<>();
+    List<TierRow> tiers = new TierIndex(rows).tiers();
+    tiers.forEach(each -> totals.put(each.tier().name(), new TierRow(each.tier(), 0, 0, 0)));
+    for (TableSpec<ChunkId, ImageRow> table : List.of(TierTables.IMAGES, TierTables.UPLOADS)) {
+      try (Cursor<ChunkId, ImageRow> cursor = rows.rows(table).scan(null, null)) {
+        while (cursor.next()) {
+          ImageRow image = cursor.value();
+          ChunkRow chunk = chunks.row(cursor.key());
+          ObjectKey object =
+              new ObjectKey(image.tier(), new ImageId(cursor.key(), image.attempt()));
+          require(
+              chunk != null && !chunk.isOpen() && totals.containsKey(image.tier()),
+              image,
+              " belongs to ",
+              chunk);
+          require(
+              rows.rows(TierTables.GARBAGE).get(object) == null, object, " is garbage, but in use");
+          totals.computeIfPresent(
+              image.tier(),
+              (name, sum) -> sum.plus(table.equals(TierTables.IMAGES) ? 1 : 0, image));
+        }
+      }
+    }
+    require(totals.values().containsAll(tiers), "the tiers hold ", totals, ", not ", tiers);
+  }
+
   private List<ReplicaKey> copies(TableSpec<ReplicaKey, Long> orders) {
     return Scans.keys(rows.rows(orders).scan(null, null), Integer.MAX_VALUE);
   }
@@ -333,14 +371,17 @@ public final class Invariants {
     for (Replica replica : chunk.replicas()) {
       require(stores.add(replica.store()), chunk, " has two replicas in one store");
     }
-    require(!stores.isEmpty(), chunk, " has no replica");
+    boolean hasImage = new TierIndex(rows).image(chunk.id()) != null;
+    require(hasImage || !stores.isEmpty(), chunk, " has no replica");
     ChunkRow.Decision decision = chunk.decision();
     if (decision != null) {
       decision.valid().forEach(each -> valid.add(new ReplicaKey(each, chunk.id().value())));
       require(
           stores.containsAll(decision.valid()), chunk, " is valid on a store that has no replica");
       require(
-          decision.valid().isEmpty() == chunk.isRemoved(), chunk, " has lost its valid replicas");
+          hasImage || decision.valid().isEmpty() == chunk.isRemoved(),
+          chunk,
+          " has lost its valid replicas");
     }
   }
 }

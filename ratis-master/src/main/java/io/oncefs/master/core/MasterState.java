@@ -1,6 +1,7 @@
 package io.oncefs.master.core;
 
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkImages;
 import io.oncefs.master.core.chunks.ChunkPublisher;
 import io.oncefs.master.core.chunks.ChunkReservations;
 import io.oncefs.master.core.chunks.ChunkRows;
@@ -44,6 +45,7 @@ public final class MasterState {
   private final ChunkRows chunks;
   private final Tails tails;
   private final ReplicaCommands replicaCommands;
+  private final ChunkImages images;
   private final Seals seals;
   private final ChunkReservations reservations;
   private final ChunkPublisher publisher;
@@ -68,6 +70,7 @@ public final class MasterState {
     this.chunks = new ChunkRows(tables, counters);
     this.tails = new Tails(tables, chunks, namespace, counters);
     this.replicaCommands = new ReplicaCommands(tables, chunks, counters);
+    this.images = new ChunkImages(tables, chunks, replicaCommands);
     this.operations = OperationContext.of(tables, counters, namespace);
     this.seals = new Seals(tables, chunks, namespace, tails, operations.extents(), replicaCommands);
     this.reservations = new ChunkReservations(counters);
@@ -138,6 +141,7 @@ public final class MasterState {
     }
     counters.raise(Counter.SPARED_TO, counters.get(Counter.NEXT_CHUNK));
     replicaCommands.cancelDrops();
+    images.afterRestore();
     // The lost masters may have undeleted entries of the trash, so their expiry starts over.
     counters.raise(Counter.RESTORE_TIME_MILLIS, counters.get(Counter.CLUSTER_TIME_MILLIS));
   }
@@ -265,6 +269,11 @@ public final class MasterState {
     @Override
     public Result commitRound(Command.CommitRound command) {
       return transactions.commitRound(command, new Stamp(nowMillis, clusterTimeMillis));
+    }
+
+    @Override
+    public Result changeImages(Command.ChangeImages command) {
+      return images.apply(command);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.oncefs.master.leader.gc.GarbageCollector;
 import io.oncefs.master.leader.replication.ChunkReportReconciler;
 import io.oncefs.master.leader.replication.ReplicationMonitor;
 import io.oncefs.master.leader.replication.SuspectReplicas;
+import io.oncefs.master.leader.tier.Tiering;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.model.Candidate;
@@ -83,6 +84,8 @@ public final class Leader implements SealContext {
   private final GarbageCollector garbageCollector;
   private final FileMaintenance files;
   private final ClusterTime time;
+  private final Tiering.Environment tierEnvironment;
+  private Tiering tiering;
   private long gcDueNanos;
 
   public Leader(
@@ -137,6 +140,20 @@ public final class Leader implements SealContext {
             chunk -> seal(chunk, SealReason.REQUESTED),
             file -> allocator.openAny(file, tail -> {}));
     this.time = new ClusterTime(proposer, views);
+    this.tierEnvironment =
+        new Tiering.Environment(
+            host,
+            loop,
+            proposer,
+            views,
+            liveness,
+            calls,
+            metrics,
+            maintenance.censusMillis(),
+            chunk -> seal(chunk, SealReason.REQUESTED),
+            file -> allocator.openAny(file, tail -> {}),
+            this::suspectReplica);
+    this.tiering = new Tiering(tierEnvironment);
   }
 
   public void begin(long term) {
@@ -157,6 +174,8 @@ public final class Leader implements SealContext {
     repairs.end();
     suspects.end();
     reconciler.end();
+    tiering.end();
+    tiering = new Tiering(tierEnvironment);
   }
 
   /** Runs the work that is due. Call it every few hundred milliseconds. */
@@ -169,6 +188,7 @@ public final class Leader implements SealContext {
     repairs.tick();
     reconciler.tick();
     suspects.tick();
+    tiering.tick();
     sealOverdue();
     files.buildSnapshot();
     long now = clock.nanos();
@@ -306,6 +326,10 @@ public final class Leader implements SealContext {
     return repairs.replicaCounts();
   }
 
+  public Tiering tiering() {
+    return tiering;
+  }
+
   public SuspectReplicas suspects() {
     return suspects;
   }
@@ -333,6 +357,7 @@ public final class Leader implements SealContext {
       }
     } else {
       suspectReplica(store, chunk);
+      tiering.onDamageReport(chunk);
     }
   }
 
@@ -366,7 +391,7 @@ public final class Leader implements SealContext {
 
   @Override
   public SearchResult search(ChunkId chunk) {
-    return reconciler.search(chunk);
+    return tiering.search(chunk, reconciler.search(chunk));
   }
 
   @Override

@@ -227,7 +227,8 @@ public sealed interface Command {
    * Removes a replica of a sealed chunk, and orders its store to delete it. The replica is damaged,
    * lost, in excess, or an abandoned copy.
    *
-   * @param keep the command does nothing if fewer valid replicas would remain; at least 1
+   * @param keep the command does nothing if fewer valid replicas would remain. It counts as at
+   *     least 1, unless the chunk has an intact image.
    */
   record DismissReplica(ChunkId chunk, StoreId store, int keep) implements Command {
     @Override
@@ -355,6 +356,21 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * Applies steps to images. Those that are no longer possible are skipped, and the result counts
+   * the others.
+   */
+  record ChangeImages(List<ImageStep> steps) implements Command {
+    public ChangeImages {
+      steps = List.copyOf(steps);
+    }
+
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.changeImages(this);
+    }
+  }
+
   /** Visits a command, with one method for each kind. */
   interface Cases<R> {
     R change(Change command);
@@ -402,5 +418,7 @@ public sealed interface Command {
     R reserveChunks(ReserveChunks command);
 
     R publishFile(PublishFile command);
+
+    R changeImages(ChangeImages command);
   }
 }

@@ -7,6 +7,7 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
@@ -280,6 +281,10 @@ public final class RepairRound {
 
   private void count(View view, ChunkRow row, FileRow file, Set<String> racks) {
     partialCounts.add(row, file.options().minimumReplicas(), view);
+    if (new TierIndex(view.rows()).image(row.id()) != null) {
+      // The chunk does not depend on its replicas, if it has any. Its tier reports damage.
+      return;
+    }
     if (view.rows().rows(NamespaceTables.DETACHED).get(file.id()) == null) {
       partialCounts.addReadable(row, view);
     }
@@ -316,7 +321,7 @@ public final class RepairRound {
               : new Command.DismissReplica(row.id(), dismissal.store(), dismissal.keep()));
       view.pendingCopies().addOutgoing(dismissal.store(), row.id(), decision.at().length());
     }
-    if (need instanceof ReplicaNeed.None) {
+    if (need instanceof ReplicaNeed.None && !decision.valid().isEmpty()) {
       moves.plan(row, decision.at().length(), file.options().replication());
     }
   }

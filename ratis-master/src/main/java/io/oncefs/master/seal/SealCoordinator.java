@@ -150,8 +150,18 @@ public final class SealCoordinator {
    */
   public List<SealEffect> searched(SearchResult result, long nowNanos) {
     List<SealEffect> effects = new ArrayList<>();
-    boolean complete =
-        result.unasked().isEmpty() && (result.silent().isEmpty() || !hasEmptyReplica());
+    boolean mayBeElsewhere = !result.silent().isEmpty() || result.awaitsTiers();
+    boolean complete = result.unasked().isEmpty() && !(mayBeElsewhere && hasEmptyReplica());
+    Replica recalled = result.recalled();
+    if (recalled != null) {
+      // The store may have answered before it got the replica. Its new answer is conclusive.
+      FenceState state = fences.get(recalled.store());
+      if (state == null || (state.reply != null && !state.reply.sealed())) {
+        fences.put(recalled.store(), new FenceState(recalled));
+        effects.add(new SealEffect.Fence(recalled.store(), RETRY_MIN_NANOS));
+      }
+      complete = false;
+    }
     for (Replica each : result.found()) {
       FenceState existing = fences.get(each.store());
       if (existing == null) {

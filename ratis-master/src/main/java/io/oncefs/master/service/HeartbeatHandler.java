@@ -15,6 +15,7 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.servers.ServerList;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.leader.Leader;
 import io.oncefs.master.model.AdminStateRow;
 import io.oncefs.master.model.ChunkRow;
@@ -215,22 +216,24 @@ final class HeartbeatHandler {
         settings.leaseMillis(),
         orders(index, request),
         index.floor(),
-        proposer.isLeader() && row != null && index.hasOrders(request.store()));
+        proposer.isLeader() && row != null && index.hasOrders(request.store()),
+        new TierIndex(rows).hasTiers());
   }
 
   /**
    * Returns a chunkserver's orders, if the request comes from its registered generation. It must
    * follow a linearizable read. A replica of an existing chunk is not deleted while no valid
    * replica is live, while another replica is suspect, or before the other replicas of a restored
-   * chunk were listed. Only the leader knows these conditions.
+   * chunk were listed. An intact image replaces all replicas. Only the leader knows these
+   * conditions.
    */
-  MasterReply orders(MasterRequest.FetchOrders request) {
+  MasterReply orders(MasterRequest.FetchOrders request, ImageReaders imageReaders) {
     Failed refusal = wrongCluster(request.cluster(), request.store());
     if (refusal != null) {
       return refusal;
     }
     return proposer.isLeader()
-        ? views.read(rows -> orders(rows, request))
+        ? views.read(rows -> imageReaders.addTo(rows, orders(rows, request)))
         : replies.to(proposer.notLeading());
   }
 
@@ -259,6 +262,7 @@ final class HeartbeatHandler {
     ChunkRow.Decision decision = row == null ? null : row.decision();
     return row == null
         || decision == null
+        || new TierIndex(rows).hasIntactImage(row.id())
         || (decision.valid().stream().anyMatch(each -> liveness.isLive(each, nowNanos))
             && leader.mayRemoveReplica(rows, row, leaving));
   }

@@ -65,6 +65,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final FeatureLevelGate levels;
   private final NamespaceChangeHandler changes;
   private final HeartbeatHandler servers;
+  private final ImageReaders imageReaders = new ImageReaders();
   private final ReadHandler reads;
   private final LinearizableReads linearizableReads;
   private volatile NodeStatus sampled;
@@ -129,7 +130,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
             replies);
     this.servers =
         new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, levels, metrics);
-    this.reads = new ReadHandler(settings, host, log, views, replies);
+    this.reads = new ReadHandler(settings, host, log, views, replies, imageReaders);
     this.linearizableReads = new LinearizableReads(log, loop);
     this.sampled = sample();
     this.hasRoom = log.hasRoom();
@@ -162,6 +163,10 @@ public final class MasterNode implements MasterService, AutoCloseable {
     if (now - sampleDueNanos >= 0) {
       sampleDueNanos = now + SAMPLE_NANOS;
       sampled = sample();
+      imageReaders.setLive(
+          views.read(views::serverList).servers().stream()
+              .filter(each -> liveness.isLive(each.store(), now))
+              .toList());
     }
     loop.after(TICK_NANOS, this::tick);
   }
@@ -227,7 +232,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
       servers.register(register, answer);
     } else if (request instanceof MasterRequest.FetchOrders fetch) {
       linearizableReads.read(
-          () -> answer.accept(servers.orders(fetch)),
+          () -> answer.accept(servers.orders(fetch, imageReaders)),
           cause -> answer.accept(replies.failed(cause)));
     } else if (request instanceof MasterRequest.AssignDuty assign) {
       servers.setAdminState(assign, answer);
@@ -241,6 +246,9 @@ public final class MasterNode implements MasterService, AutoCloseable {
       servers.settle(settle, answer);
     } else if (request instanceof MasterRequest.Heartbeat heartbeat) {
       answer.accept(servers.heartbeat(heartbeat));
+    } else if (request instanceof MasterRequest.ListTiers) {
+      answer.accept(
+          proposer.isLeader() ? leader.tiering().status() : replies.to(proposer.notLeading()));
     } else if (request instanceof MasterRequest.ListServers) {
       answer.accept(new MasterReply.Servers(servers.servers()));
     } else {
@@ -343,7 +351,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
         leader.repairs(),
         leader.openChunks().underReplicated(),
         views.read(this::transactions),
-        views.read(Counters::level));
+        views.read(Counters::level),
+        proposer.isLeader() ? leader.tiering().status() : MasterReply.Tiers.NONE);
   }
 
   private TransactionSummary transactions(RowSource rows) {

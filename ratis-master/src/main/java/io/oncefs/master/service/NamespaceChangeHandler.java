@@ -19,6 +19,7 @@ import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.SecurityChange;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.security.User;
@@ -89,10 +90,27 @@ final class NamespaceChangeHandler {
     } else if (change instanceof PutFile put && put.content().length() > 0) {
       Consumer<Command> publish = command -> new PendingChange(command, answer).propose();
       levels.require(put.level(), () -> smallFiles.store(put, user, publish, answer), answer);
+    } else if (change instanceof TierChange.SetTier set) {
+      levels.require(set.level(), () -> probeAndPropose(set, user, answer), answer);
     } else {
       Command.Change command = new Command.Change(change, user);
       levels.require(command.level(), new PendingChange(command, answer)::propose, answer);
     }
+  }
+
+  private void probeAndPropose(
+      TierChange.SetTier change, @Nullable User user, Consumer<MasterReply> answer) {
+    leader
+        .tiering()
+        .probe(
+            change.tier(),
+            failure -> {
+              if (failure == null) {
+                new PendingChange(new Command.Change(change, user), answer).propose();
+              } else {
+                answer.accept(failure);
+              }
+            });
   }
 
   private final class PendingChange {

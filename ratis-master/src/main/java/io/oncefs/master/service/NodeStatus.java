@@ -6,6 +6,7 @@ import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.policy.RepairSummary;
 import io.oncefs.master.seal.SealStatus;
 import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.ServerInfo;
 import java.util.List;
 
@@ -28,7 +29,8 @@ public record NodeStatus(
     RepairSummary repair,
     long shortTails,
     TransactionSummary transactions,
-    FeatureLevel featureLevel) {
+    FeatureLevel featureLevel,
+    MasterReply.Tiers tiers) {
   public NodeStatus {
     servers = List.copyOf(servers);
     seals = List.copyOf(seals);

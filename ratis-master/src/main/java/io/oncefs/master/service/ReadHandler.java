@@ -38,12 +38,19 @@ final class ReadHandler implements AutoCloseable {
   private final TableViews views;
   private final ReplyFactory replies;
   private final TableQueries queries;
+  private final ImageReaders imageReaders;
   private final LoopGroup readers;
   private final InlineReadPolicy inlinePolicy;
   private volatile boolean closed;
 
   ReadHandler(
-      NodeSettings settings, Host host, CommandLog log, TableViews views, ReplyFactory replies) {
+      NodeSettings settings,
+      Host host,
+      CommandLog log,
+      TableViews views,
+      ReplyFactory replies,
+      ImageReaders imageReaders) {
+    this.imageReaders = imageReaders;
     this.settings = settings;
     this.host = host;
     this.log = log;
@@ -88,7 +95,10 @@ final class ReadHandler implements AutoCloseable {
   }
 
   private void readNow(Query query, @Nullable User user, Consumer<MasterReply> answer) {
-    Runnable task = () -> answer.accept(views.read(rows -> queries.answer(rows, query, user)));
+    Runnable task =
+        () ->
+            answer.accept(
+                views.read(rows -> imageReaders.addTo(rows, queries.answer(rows, query, user))));
     if (!isShort(query) || !inlinePolicy.tryInline(SHORT_BYTES, () -> runInline(task))) {
       readers.execute(task);
     }

@@ -3,6 +3,7 @@ package io.oncefs.master.service;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.seal.SealStatus;
 import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.TierStatus;
 import io.oncefs.protocol.TransactionStatus;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -46,6 +47,13 @@ final class StatusGauges {
             () -> status.get().transactions().outcomes().getOrDefault(outcome, 0L));
       }
     }
+    gauge(metrics, status, "tier-bytes", each -> sum(each, TierStatus::bytes));
+    gauge(metrics, status, "tier-backlog-bytes", each -> sum(each, TierStatus::backlogBytes));
+    gauge(metrics, status, "tier-images-damaged", each -> sum(each, TierStatus::damaged));
+    gauge(metrics, status, "tier-objects-to-delete", each -> sum(each, TierStatus::toDelete));
+    gauge(
+        metrics, status, "tiers-failing", each -> sum(each, tier -> flag(!tier.error().isEmpty())));
+    gauge(metrics, status, "replicated-bytes", each -> Math.max(0, each.tiers().replicatedBytes()));
     gauge(metrics, status, "trashed", each -> each.counts().trashed());
     gauge(metrics, status, "copies-arriving", each -> each.counts().arrivingCopies());
     gauge(metrics, status, "deleted-trees", each -> each.counts().deletedTrees());
@@ -69,6 +77,10 @@ final class StatusGauges {
 
   private static long flag(boolean holds) {
     return holds ? 1 : 0;
+  }
+
+  private static long sum(NodeStatus status, ToLongFunction<TierStatus> value) {
+    return status.tiers().tiers().stream().mapToLong(value).sum();
   }
 
   private static long live(NodeStatus status) {

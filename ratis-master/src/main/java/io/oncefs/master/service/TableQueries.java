@@ -18,6 +18,7 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.model.ChunkRow;
@@ -30,6 +31,7 @@ import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
@@ -95,6 +97,8 @@ final class TableQueries {
       return listChunks(rows, list);
     } else if (query instanceof MasterRequest.DescribeChunk describe) {
       return describeChunk(rows, describe.chunk());
+    } else if (query instanceof MasterRequest.LocateImage locate) {
+      return locateImage(rows, locate.chunk());
     } else if (query instanceof MasterRequest.ListTrash list) {
       return listTrash(rows, list);
     } else if (query instanceof MasterRequest.GetProperties get) {
@@ -247,6 +251,14 @@ final class TableQueries {
     ChunkIndex index = new ChunkIndex(rows);
     ChunkRow row = index.row(chunk);
     return row == null ? noSuchChunk(chunk) : new MasterReply.Chunk(index.info(row));
+  }
+
+  private static MasterReply locateImage(RowSource rows, ChunkId chunk) {
+    ChunkRow row = new ChunkIndex(rows).row(chunk);
+    ImageLocation image = row == null ? null : new TierIndex(rows).locate(row);
+    return image == null
+        ? new Failed(Code.NOT_FOUND, chunk + " is in no tier")
+        : new MasterReply.Image(image);
   }
 
   private MasterReply listTrash(RowSource rows, MasterRequest.ListTrash request) {

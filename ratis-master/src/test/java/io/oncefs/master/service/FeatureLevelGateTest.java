@@ -19,7 +19,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FeatureLevelGateTest {
-  private static final MasterRequest RAISE = new MasterRequest.RaiseFeatureLevel(FeatureLevel.V4);
+  private static final MasterRequest RAISE =
+      new MasterRequest.RaiseFeatureLevel(FeatureLevel.LATEST);
 
   private MasterCluster cluster;
 
@@ -92,8 +93,9 @@ class FeatureLevelGateTest {
 
     cluster.startServer(1, 2);
     cluster.ask(1, RAISE, MasterReply.Noted.class);
-    assertEquals(FeatureLevel.V4, level());
-    assertRefused(Code.UPGRADE_REQUIRED, "feature level 4", oldRegistration(3));
+    assertEquals(FeatureLevel.LATEST, level());
+    assertRefused(
+        Code.UPGRADE_REQUIRED, "feature level " + FeatureLevel.LATEST.number(), oldRegistration(3));
   }
 
   @Test

@@ -90,6 +90,8 @@ public final class ChunkReplyCodec {
       answer.setBatches(PrepareCodec.write(batches));
     } else if (reply instanceof Replicas replicas) {
       answer.setReplicas(write(replicas));
+    } else if (reply instanceof ChunkReply.Images images) {
+      answer.setImages(TierCodec.write(images));
     } else if (reply instanceof Inspected inspected) {
       answer.setInspected(write(inspected));
     } else {
@@ -125,6 +127,7 @@ public final class ChunkReplyCodec {
       case BATCHES -> PrepareCodec.read(answer.getBatches());
       case REPLICAS -> read(answer.getReplicas());
       case INSPECTED -> read(answer.getInspected());
+      case IMAGES -> TierCodec.read(answer.getImages());
       case REPLY_NOT_SET ->
           throw new IllegalArgumentException("the reply is missing or newer than this process");
     };

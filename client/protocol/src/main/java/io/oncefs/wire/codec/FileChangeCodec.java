@@ -22,6 +22,7 @@ import io.oncefs.protocol.FileChange.Trim;
 import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.RequestId;
@@ -36,6 +37,7 @@ import io.oncefs.wire.proto.PutFileProto;
 import io.oncefs.wire.proto.ReplaceIfProto;
 import io.oncefs.wire.proto.RequestIdProto;
 import io.oncefs.wire.proto.SetAttributesProto;
+import io.oncefs.wire.proto.SetPolicyProto;
 import io.oncefs.wire.proto.SetQuotaProto;
 import io.oncefs.wire.proto.SetRetentionProto;
 import java.util.List;
@@ -170,6 +172,12 @@ final class FileChangeCodec {
               (request, path, from) ->
                   new SetRetention(request, path, read(from.getSetRetention()))),
           new Codec<>(
+              FileChange.SetPolicy.class,
+              ChangeCase.SET_POLICY,
+              (change, to) -> to.setSetPolicy(write(change.policy())),
+              (request, path, from) ->
+                  new FileChange.SetPolicy(request, path, read(from.getSetPolicy()))),
+          new Codec<>(
               SetQuota.class,
               ChangeCase.SET_QUOTA,
               (change, to) -> to.setSetQuota(write(change.quota())),
@@ -278,6 +286,15 @@ final class FileChangeCodec {
 
   private static @Nullable Retention read(SetRetentionProto from) {
     return from.hasRetention() ? PropertiesCodec.read(from.getRetention()) : null;
+  }
+
+  private static SetPolicyProto write(@Nullable Policy policy) {
+    SetPolicyProto.Builder to = SetPolicyProto.newBuilder();
+    return (policy == null ? to : to.setPolicy(PropertiesCodec.write(policy))).build();
+  }
+
+  private static @Nullable Policy read(SetPolicyProto from) {
+    return from.hasPolicy() ? PropertiesCodec.read(from.getPolicy()) : null;
   }
 
   private static SetQuotaProto write(@Nullable Quota quota) {

@@ -141,7 +141,9 @@ final class FileCodec {
 
   static ChunkInfoProto write(ChunkInfo chunk) {
     ChunkInfoProto.Builder message =
-        ChunkInfoProto.newBuilder().setDescription(ValueCodec.write(chunk.description()));
+        ChunkInfoProto.newBuilder()
+            .setDescription(ValueCodec.write(chunk.description()))
+            .setTier(chunk.tier());
     Position sealedAt = chunk.sealedAt();
     if (sealedAt != null) {
       message.setSealedAt(ValueCodec.write(sealedAt));
@@ -164,7 +166,8 @@ final class FileCodec {
         chunk.hasSealedAt()
             ? ValueCodec.readPosition("chunk.sealed_at", true, chunk.getSealedAt())
             : null,
-        chunk.hasExtent() ? read(chunk.getExtent()) : null);
+        chunk.hasExtent() ? read(chunk.getExtent()) : null,
+        TierCodec.text("name", chunk.getTier()));
   }
 
   static ServerInfoProto write(ServerInfo server) {

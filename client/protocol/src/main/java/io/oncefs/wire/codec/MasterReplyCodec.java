@@ -105,6 +105,10 @@ public final class MasterReplyCodec {
       answer.setTokens(SecurityCodec.write(tokens));
     } else if (reply instanceof MasterReply.Caller caller) {
       answer.setCaller(SecurityCodec.write(caller));
+    } else if (reply instanceof MasterReply.Image image) {
+      answer.setImage(TierCodec.write(image.location()));
+    } else if (reply instanceof MasterReply.Tiers tiers) {
+      answer.setTiers(TierCodec.write(tiers));
     } else if (reply instanceof Servers servers) {
       answer.setServers(write(servers));
     } else if (reply instanceof Identity identity) {
@@ -153,6 +157,8 @@ public final class MasterReplyCodec {
       case RETENTIONS -> UsageCodec.read(answer.getRetentions());
       case USAGE -> UsageCodec.read(answer.getUsage());
       case CAPACITY -> UsageCodec.read(answer.getCapacity());
+      case IMAGE -> new MasterReply.Image(TierCodec.read(answer.getImage()));
+      case TIERS -> TierCodec.read(answer.getTiers());
       case TRANSACTION -> TransactionCodec.read(answer.getTransaction());
       case TRANSACTIONS -> TransactionCodec.read(answer.getTransactions());
       case PERMISSIONS -> new MasterReply.Permissions(SecurityCodec.read(answer.getPermissions()));
@@ -215,7 +221,8 @@ public final class MasterReplyCodec {
             .setLeader(heartbeat.leader())
             .setLeaseMillis(heartbeat.leaseMillis())
             .setFloor(heartbeat.floor().value())
-            .setOrdersWait(heartbeat.ordersWait());
+            .setOrdersWait(heartbeat.ordersWait())
+            .setHasTiers(heartbeat.hasTiers());
     heartbeat.seals().forEach(order -> message.addSeals(write(order)));
     Id128 startId = heartbeat.startId();
     if (startId != null) {
@@ -234,7 +241,8 @@ public final class MasterReplyCodec {
         FieldChecks.notNegative("heartbeat.lease_millis", heartbeat.getLeaseMillis()),
         heartbeat.getSealsList().stream().map(MasterReplyCodec::read).toList(),
         new ChunkId(heartbeat.getFloor()),
-        heartbeat.getOrdersWait());
+        heartbeat.getOrdersWait(),
+        heartbeat.getHasTiers());
   }
 
   private static SealOrderProto write(SealOrder order) {

@@ -118,6 +118,10 @@ public final class MasterRequestCodec {
               .setStore(ValueCodec.write(assign.store().id()))
               .setDuty(FileCodec.DUTY.write(assign.duty()))
               .setForMillis(assign.forMillis()));
+    } else if (request instanceof MasterRequest.LocateImage locate) {
+      call.setLocateImage(locate.chunk().value());
+    } else if (request instanceof MasterRequest.ListTiers) {
+      call.setListTiers(true);
     } else if (request instanceof SwitchBalancing balancing) {
       call.setSwitchBalancing(SwitchBalancingRequest.newBuilder().setOn(balancing.on()));
     } else if (request instanceof MasterRequest.RaiseFeatureLevel raise) {
@@ -212,6 +216,8 @@ public final class MasterRequestCodec {
       case DRAIN_SERVER -> read(call.getDrainServer());
       case ASSIGN_DUTY -> read(call.getAssignDuty());
       case SWITCH_BALANCING -> new SwitchBalancing(call.getSwitchBalancing().getOn());
+      case LOCATE_IMAGE -> new MasterRequest.LocateImage(new ChunkId(call.getLocateImage()));
+      case LIST_TIERS -> new MasterRequest.ListTiers();
       case RAISE_FEATURE_LEVEL ->
           new MasterRequest.RaiseFeatureLevel(FeatureLevel.of(call.getRaiseFeatureLevel()));
       case REPORT_DAMAGE -> read(call.getReportDamage());

@@ -15,6 +15,7 @@ import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.SecurityChange;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.wire.proto.CreateFileRequest;
 import io.oncefs.wire.proto.DeleteRequest;
@@ -26,6 +27,7 @@ import io.oncefs.wire.proto.MasterCall.RequestCase;
 import io.oncefs.wire.proto.RenameRequest;
 import io.oncefs.wire.proto.RequestIdProto;
 import io.oncefs.wire.proto.SecurityChangeRequest;
+import io.oncefs.wire.proto.TierChangeRequest;
 import io.oncefs.wire.proto.TouchRequest;
 import io.oncefs.wire.proto.TransactionChangeRequest;
 import io.oncefs.wire.proto.UndeleteRequest;
@@ -133,6 +135,8 @@ public final class NamespaceChangeCodec {
     }
     if (change instanceof FileChange fileChange) {
       call.setFileChange(FileChangeCodec.write(write(change.request()), fileChange));
+    } else if (change instanceof TierChange tierChange) {
+      call.setTierChange(TierCodec.write(write(change.request()), tierChange));
     } else if (change instanceof TransactionChange step) {
       call.setTransactionChange(TransactionCodec.write(write(change.request()), step));
     } else {
@@ -149,6 +153,10 @@ public final class NamespaceChangeCodec {
     if (call.hasFileChange()) {
       FileChangeRequest change = call.getFileChange();
       return FileChangeCodec.read(read(change.hasRequest(), change.getRequest()), change);
+    }
+    if (call.hasTierChange()) {
+      TierChangeRequest change = call.getTierChange();
+      return TierCodec.read(read(change.hasRequest(), change.getRequest()), change);
     }
     if (call.hasTransactionChange()) {
       TransactionChangeRequest step = call.getTransactionChange();

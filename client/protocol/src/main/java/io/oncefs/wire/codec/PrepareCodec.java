@@ -80,20 +80,20 @@ public final class PrepareCodec {
             0, Limits.BATCH_RECORDS_MAX, "batches", batches.getBatchesList(), PrepareCodec::read));
   }
 
-  private static FirstBatchProto write(FirstBatch first) {
+  static FirstBatchProto write(FirstBatch first) {
     return FirstBatchProto.newBuilder()
         .setChunk(ValueCodec.write(first.chunk()))
         .setWriters(WriterCodec.write(first.writers()))
         .build();
   }
 
-  private static FirstBatch read(FirstBatchProto first) {
+  static FirstBatch read(FirstBatchProto first) {
     return new FirstBatch(
         ValueCodec.readChunk(1, first.hasChunk(), first.getChunk()),
         WriterCodec.readTable(first.hasWriters(), first.getWriters()));
   }
 
-  private static BatchProto write(Batch batch) {
+  static BatchProto write(Batch batch) {
     BatchProto.Builder message =
         BatchProto.newBuilder().setPayload(ByteStrings.write(batch.payload()));
     Map<WriterId, Integer> indexes = new HashMap<>();
@@ -113,7 +113,7 @@ public final class PrepareCodec {
     return message.build();
   }
 
-  private static Batch read(BatchProto batch) {
+  static List<IdempotencyRecord> readRecords(BatchProto batch) {
     List<WriterId> writers =
         FieldChecks.list(
             0,
@@ -121,13 +121,16 @@ public final class PrepareCodec {
             "batch.writers",
             batch.getWritersList(),
             WriterCodec::read);
-    List<IdempotencyRecord> records =
-        RecordRunCodec.read(
-            0,
-            "batch.records",
-            batch.getRecordsList(),
-            IdempotencyRecordProto::getNextLengthsCount,
-            (run, into) -> read(run, writers, into));
+    return RecordRunCodec.read(
+        0,
+        "batch.records",
+        batch.getRecordsList(),
+        IdempotencyRecordProto::getNextLengthsCount,
+        (run, into) -> read(run, writers, into));
+  }
+
+  private static Batch read(BatchProto batch) {
+    List<IdempotencyRecord> records = readRecords(batch);
     int payloadMax = Math.max(Limits.BATCH_BYTES_MAX, Limits.RECORD_BYTES_MAX);
     FieldChecks.within(0, payloadMax, "bytes of batch.payload", batch.getPayload().size());
     Slice payload = ByteStrings.read(batch.getPayload());

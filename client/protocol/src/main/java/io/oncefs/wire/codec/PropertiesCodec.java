@@ -4,6 +4,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileProperties.Saved;
@@ -12,6 +13,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.wire.proto.AttributeProto;
 import io.oncefs.wire.proto.FilePropertiesProto;
 import io.oncefs.wire.proto.NamesAndBytesProto;
+import io.oncefs.wire.proto.PolicyProto;
 import io.oncefs.wire.proto.PropertiesReply;
 import io.oncefs.wire.proto.RetentionProto;
 import io.oncefs.wire.proto.SavedPropertiesProto;
@@ -51,6 +53,17 @@ final class PropertiesCodec {
     return new Retention(from.getMaxAgeMillis(), from.getMaxBytes());
   }
 
+  static PolicyProto write(Policy policy) {
+    return PolicyProto.newBuilder()
+        .setTier(policy.tier())
+        .setAfterMillis(policy.afterMillis())
+        .build();
+  }
+
+  static Policy read(PolicyProto from) {
+    return new Policy(TierCodec.text("name", from.getTier()), from.getAfterMillis());
+  }
+
   static NamesAndBytesProto write(long names, long bytes) {
     return NamesAndBytesProto.newBuilder().setNames(names).setBytes(bytes).build();
   }
@@ -77,6 +90,10 @@ final class PropertiesCodec {
     if (saved != null) {
       to.setSaved(write(saved));
     }
+    Policy policy = properties.policy();
+    if (policy != null) {
+      to.setPolicy(write(policy)).setPolicyPath(properties.policyPath());
+    }
     return PropertiesReply.newBuilder()
         .setStatus(FileCodec.write(reply.status()))
         .setProperties(to)
@@ -97,7 +114,9 @@ final class PropertiesCodec {
             from.hasUsage()
                 ? new Usage(from.getUsage().getNames(), from.getUsage().getBytes())
                 : null,
-            from.hasSaved() ? read(from.getSaved()) : null));
+            from.hasSaved() ? read(from.getSaved()) : null,
+            from.hasPolicy() ? read(from.getPolicy()) : null,
+            FieldChecks.path(from.getPolicyPath())));
   }
 
   private static SavedPropertiesProto write(Saved saved) {

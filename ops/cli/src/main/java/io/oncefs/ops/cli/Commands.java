@@ -61,6 +61,8 @@ import io.oncefs.ops.cli.security.ChownCommand;
 import io.oncefs.ops.cli.security.PkiCommand;
 import io.oncefs.ops.cli.security.TokenCommand;
 import io.oncefs.ops.cli.security.WhoamiCommand;
+import io.oncefs.ops.cli.tier.PolicyCommand;
+import io.oncefs.ops.cli.tier.TierCommand;
 import io.oncefs.ops.cli.transaction.TransactionCommand;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -104,6 +106,7 @@ final class Commands {
           TruncateCommand.class,
           TrimCommand.class,
           RetentionCommand.class,
+          PolicyCommand.class,
           ConcatCommand.class,
           CloneCommand.class,
           SnapshotCommand.class,
@@ -142,6 +145,7 @@ final class Commands {
           ClusterCommand.class,
           ServerCommand.class,
           BalanceCommand.class,
+          TierCommand.class,
           FeatureLevelCommand.class,
           ChunkCommand.class,
           FsckCommand.class,

@@ -20,6 +20,7 @@ import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -201,7 +203,8 @@ public final class ChunkInspector implements AutoCloseable {
             extent.description(),
             extent.sealedAt(),
             new ChunkInfo.Extent(
-                firstOffset, extent.offsetInChunk() + trimmed, extent.end() - firstOffset));
+                firstOffset, extent.offsetInChunk() + trimmed, extent.end() - firstOffset),
+            extent.tier());
   }
 
   /**
@@ -242,6 +245,43 @@ public final class ChunkInspector implements AutoCloseable {
   /** Raises the cluster to at least this level. */
   public void raiseFeatureLevel(FeatureLevel level) throws Failed, InterruptedException {
     call(new MasterRequest.RaiseFeatureLevel(level), MasterReply.Noted.class);
+  }
+
+  public MasterReply.Tiers tiers() throws Failed, InterruptedException {
+    return call(new MasterRequest.ListTiers(), MasterReply.Tiers.class);
+  }
+
+  public void changeTier(Function<RequestId, MasterRequest.Change> change)
+      throws Failed, InterruptedException {
+    try {
+      session.change(change, MasterReply.Deleted.class).get();
+    } catch (ExecutionException failed) {
+      throw new Failed(OperationFailed.failureOf(failed));
+    }
+  }
+
+  /**
+   * Has a chunkserver download the image of a chunk and compare it with the seal. The future never
+   * fails.
+   */
+  public CompletableFuture<ChunkReply> verifyImage(ReplicaLocation server, ChunkId chunk) {
+    return session
+        .ask(new MasterRequest.LocateImage(chunk), MasterReply.Image.class)
+        .thenCompose(image -> callUntilDone(server, new ChunkRequest.VerifyImage(image.location())))
+        .exceptionally(
+            failed ->
+                new Refused(
+                    Refused.Code.UNAVAILABLE, 0, OperationFailed.failureOf(failed).message()));
+  }
+
+  private CompletableFuture<ChunkReply> callUntilDone(
+      ReplicaLocation server, ChunkRequest request) {
+    return callAsync(server, request)
+        .thenCompose(
+            reply ->
+                reply instanceof Refused refused && refused.code() == Refused.Code.IN_HAND
+                    ? callUntilDone(server, request)
+                    : CompletableFuture.completedFuture(reply));
   }
 
   private <R extends MasterReply> R call(MasterRequest request, Class<R> expected)

@@ -11,6 +11,7 @@ import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.Tier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -93,6 +94,8 @@ record EveryRequest(
         chunk.primary().store(),
         writer,
         FileOptions.DEFAULT,
+        // The chunkservers have no credentials for it, so they contact no bucket.
+        new Tier("archive", "http://127.0.0.1:1", "region", "bucket", "", 1),
         Slice.of(new byte[32]),
         new Batch(List.of(record), Slice.EMPTY),
         new MasterRequest.Stat(path),

@@ -95,11 +95,20 @@ enum Layer {
   CHUNK_CORE("chunk.store", "protocol", "common"),
   CHUNK_ENGINE("chunk.core", "chunk.store", "runtime", "protocol", "common"),
   CHUNK_MAINTENANCE("chunk.engine", "chunk.core", "chunk.store", "runtime", "protocol", "common"),
+  CHUNK_TIER(
+      "chunk.maintenance",
+      "chunk.engine",
+      "chunk.store",
+      "wire.codec",
+      "runtime",
+      "protocol",
+      "common"),
   CHUNK("chunk.*", "wire", "runtime.real", "runtime", "protocol", "common"),
 
   STORAGE_ROCKSDB("chunk.store", "runtime.real", "runtime", "protocol", "common"),
 
   OPS_TEXT("common"),
+  OPS_BUCKET("*"),
   OPS_CONFIG("*"),
   OPS_PKI("*"),
   OPS_S3("*"),

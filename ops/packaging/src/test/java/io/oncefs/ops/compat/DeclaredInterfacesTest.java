@@ -29,7 +29,9 @@ class DeclaredInterfacesTest {
 
   @Test
   void javaApi() throws Exception {
-    assertCompatible("java-api", JavaApi.of("io.oncefs.client", "io.oncefs.client.metrics"));
+    assertCompatible(
+        "java-api",
+        JavaApi.of("io.oncefs.client", "io.oncefs.client.metrics", "io.oncefs.client.nio"));
   }
 
   @Test

@@ -70,6 +70,11 @@ class ServedInterfacesTest {
           "/v1/versions",
           "/v1/transactions",
           "/v1/files",
+          "/v1/file?path=/log",
+          "/v1/usage",
+          "/v1/quotas",
+          "/v1/snapshots",
+          "/v1/tiers",
           "/v1/chunks/summary",
           "/v1/cluster/health");
   private static final List<String> MASTER_ACTIONS =
@@ -214,6 +219,7 @@ class ServedInterfacesTest {
     MasterMetrics master = new MasterMetrics(registry);
     master.alarm();
     master.badReplica();
+    master.tierError();
     master.tailOpened(false);
     master.tailOpened(true);
     DropwizardMeter chunkserver = new DropwizardMeter(registry);

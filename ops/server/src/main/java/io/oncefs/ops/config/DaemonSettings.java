@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.oncefs.chunk.ChunkConfig;
+import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.Limits;
@@ -162,7 +163,11 @@ public final class DaemonSettings {
       // Fails with the usual message for a missing key.
       return List.of(ChunkConfig.of(config));
     }
-    Config whole = with(config, "dir", directories.get(0).toString());
+    Config whole =
+        with(
+            with(config, "tier-credentials", tierCredentials()),
+            "dir",
+            directories.get(0).toString());
     ChunkConfig first = ChunkConfig.of(whole);
     int count = directories.size();
     if (count == 1) {
@@ -191,10 +196,23 @@ public final class DaemonSettings {
     shared =
         with(
             shared,
+            "tier-cache",
+            Math.max(TierSettings.CACHE_BYTES_MIN, own.getBytes("tier-cache") / count));
+    shared =
+        with(
+            shared,
             "writer-table-bytes",
             Math.max(256 << 10, own.getBytes("writer-table-bytes") / count));
     return with(
         shared, "queue-bytes", Math.max(queueMin, queue / count * own.getInt("shards") / shards));
+  }
+
+  /** Returns the file with the keys of the tiers' buckets, or an empty string if there is none. */
+  private String tierCredentials() {
+    String file = text(CHUNKSERVER + "tier-credentials");
+    return file.isEmpty()
+        ? clusterFile().map(each -> each.resolveSibling("tier-credentials").toString()).orElse("")
+        : file;
   }
 
   private static Config with(Config config, String key, Object value) {

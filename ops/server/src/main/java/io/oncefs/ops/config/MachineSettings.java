@@ -43,13 +43,19 @@ public final class MachineSettings {
             });
     long memory = scale;
     Map.of(
-            "oncefs.chunkserver.memory", memory,
-            "oncefs.master.tables-cache", memory,
-            "oncefs.master.tables-write-buffer", memory,
-            // These two are on the heap, which an operator may have made smaller.
+            "oncefs.chunkserver.memory",
+            memory,
+            "oncefs.master.tables-cache",
+            memory,
+            "oncefs.master.tables-write-buffer",
+            memory,
+            // These are on the heap, which an operator may have made smaller.
+            "oncefs.chunkserver.tier-cache",
+            Math.min(memory, heapBytes / CHUNKSERVER_HEAP_BYTES),
             "oncefs.chunkserver.writer-table-bytes",
-                Math.min(memory, heapBytes / CHUNKSERVER_HEAP_BYTES),
-            "oncefs.master.tables-rows", Math.min(memory, heapBytes / MASTER_HEAP_BYTES))
+            Math.min(memory, heapBytes / CHUNKSERVER_HEAP_BYTES),
+            "oncefs.master.tables-rows",
+            Math.min(memory, heapBytes / MASTER_HEAP_BYTES))
         .forEach(
             (key, factor) -> {
               if (factor > 1) {

@@ -7,6 +7,7 @@ import io.oncefs.chunk.ChunkServer;
 import io.oncefs.chunk.NodeStatus;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
+import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.ops.http.view.DiskRow;
 import io.oncefs.ops.http.view.ReadinessCheck;
 import io.oncefs.runtime.FaultHandler;
@@ -46,9 +47,10 @@ final class Disk {
   }
 
   /** Opens the store and serves it. If this throws, the disk has no server. */
-  void start(FaultHandler faults, Consumer<String> onRejected) throws IOException {
+  void start(BucketClient buckets, FaultHandler faults, Consumer<String> onRejected)
+      throws IOException {
     try {
-      started.complete(ChunkServer.start(config, faults, onRejected));
+      started.complete(ChunkServer.start(config, buckets, faults, onRejected));
     } finally {
       started.complete(null);
     }

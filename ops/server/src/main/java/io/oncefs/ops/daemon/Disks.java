@@ -3,6 +3,7 @@ package io.oncefs.ops.daemon;
 import io.oncefs.chunk.ChunkConfig;
 import io.oncefs.chunk.ChunkServer;
 import io.oncefs.chunk.store.StoreException;
+import io.oncefs.ops.bucket.S3BucketClient;
 import io.oncefs.ops.http.view.ReadinessCheck;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DirectoryInUse;
@@ -23,11 +24,13 @@ final class Disks {
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
 
   private final List<Disk> all;
+  private final S3BucketClient buckets;
   private final FaultHandler faults;
   private final Consumer<String> onRejected;
 
   private Disks(List<ChunkConfig> configs, FaultHandler faults, Consumer<String> onRejected) {
     this.all = configs.stream().map(Disk::new).toList();
+    this.buckets = new S3BucketClient(configs.get(0).node().tiers());
     this.faults = faults;
     this.onRejected = onRejected;
   }
@@ -55,7 +58,8 @@ final class Disks {
 
   private void start(Disk disk) throws IOException {
     try {
-      disk.start((what, cause) -> fault(disk, what, cause), reason -> rejected(disk, reason));
+      disk.start(
+          buckets, (what, cause) -> fault(disk, what, cause), reason -> rejected(disk, reason));
     } catch (StoreException unusable) {
       // A disk that another process serves is a mistake in the configuration.
       if (unusable.getCause() instanceof DirectoryInUse
@@ -148,5 +152,6 @@ final class Disks {
     for (Disk each : all) {
       each.server().ifPresent(each.hasFailed() ? ChunkServer::kill : ChunkServer::close);
     }
+    buckets.close();
   }
 }

@@ -174,6 +174,11 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   }
 
   @Override
+  public MasterReply.Tiers tiers() {
+    return server.status().tiers();
+  }
+
+  @Override
   public MasterReply.Transactions undecidedTransactions(long startAfter) {
     return server.undecidedTransactions(startAfter);
   }

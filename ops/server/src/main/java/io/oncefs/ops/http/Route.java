@@ -51,6 +51,10 @@ public enum Route {
       Kind.MASTER_PAGE,
       "/v1/snapshots",
       "The caller's snapshots, or all for an administrator, in pages like `/v1/usage`."),
+  TIERS(
+      Kind.MASTER_PAGE,
+      "/v1/tiers",
+      "The tiers with their bytes, backlog and errors, as `oncefs tier ls` shows them."),
   RAFT_STATUS(
       Kind.MASTER_PAGE,
       "/raft/status",

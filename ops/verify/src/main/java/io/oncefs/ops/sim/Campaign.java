@@ -173,6 +173,7 @@ public final class Campaign {
             probeHits.containsKey(each)
                 || workload == Workload.UPGRADE
                 || each.needsEdits() != (workload == Workload.EDITS)
+                || each.needsTiers() != (workload == Workload.TIERS)
                 || each.needsBank() != (workload == Workload.BANK));
     return unreached;
   }

@@ -55,6 +55,10 @@ final class FinalCheck {
       actors.settle(client);
       awaitQuiescence();
       actors.check(client);
+      if (actors.disturb(client)) {
+        awaitQuiescence();
+        actors.check(client);
+      }
       actors.deleteAll(client);
     }
     awaitQuiescence();

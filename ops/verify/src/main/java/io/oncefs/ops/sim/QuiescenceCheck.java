@@ -11,11 +11,13 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
+import io.oncefs.ops.sim.tier.TierCheck;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -50,6 +52,7 @@ final class QuiescenceCheck {
           new TransactionIndex(view::rows).undecided(0).transactions().size(),
           "undecided transactions");
       pending.addAll(misreplicated(view::rows, cluster));
+      pending.addAll(TierCheck.pending(view::rows, cluster.bucket));
       for (SimServer each : cluster.servers) {
         if (!each.isUp()) {
           pending.add(each + " is down");
@@ -77,7 +80,7 @@ final class QuiescenceCheck {
     ChunkIndex index = new ChunkIndex(rows);
     for (ChunkRow row : Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), UNLIMITED)) {
       ChunkRow.Decision decision = row.decision();
-      if (decision != null && !row.isRemoved()) {
+      if (decision != null && !row.isRemoved() && new TierIndex(rows).image(row.id()) == null) {
         int goal = Objects.requireNonNull(index.owner(row)).options().replication();
         if (decision.valid().size() != goal || !up.containsAll(decision.valid())) {
           wrong.add(row.id() + " should have " + goal + " replicas on " + up + ": " + row);
@@ -109,6 +112,7 @@ final class QuiescenceCheck {
   private static boolean isWanted(ChunkIndex index, SimServer server, StoredReplica replica) {
     ChunkId chunk = replica.chunk();
     ChunkRow row = index.row(chunk);
-    return row != null && row.isReplica(server.id());
+    // Restored masters keep the replicas that they cannot account for.
+    return (row != null && row.isReplica(server.id())) || index.isRestored(chunk);
   }
 }

@@ -37,7 +37,8 @@ final class ReplicaComparison {
         continue;
       }
       end += sealedAt.length();
-      for (ReplicaLocation replica : each.description().replicas()) {
+      for (ReplicaLocation replica :
+          each.tier().isEmpty() ? each.description().replicas() : List.<ReplicaLocation>of()) {
         servers.stream()
             .filter(server -> server.id().equals(replica.store()))
             .filter(server -> !server.hasLostBatches(each.description().chunk()))

@@ -12,6 +12,7 @@ import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.nemesis.Nemesis;
+import io.oncefs.ops.sim.tier.TierWorkload;
 import io.oncefs.ops.sim.upgrade.UpgradeWorkload;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
@@ -105,7 +106,7 @@ public final class Simulation implements ActorWorkload.Run {
         appendAgain();
       } else {
         stepWhile(actors::isBusy, WAIT_NANOS_MAX, "the last operations to end");
-        stepFor(plan.workload() == Workload.EDITS ? EXPIRY_NANOS : 0, "retention");
+        stepFor(actors instanceof EditWorkload ? EXPIRY_NANOS : 0, "retention");
       }
       if (anomalies.isEmpty() && actors instanceof UpgradeWorkload upgrade) {
         SimClient operator = cluster.addClient(() -> {});
@@ -168,7 +169,8 @@ public final class Simulation implements ActorWorkload.Run {
     stepFor(5 * SECOND, "their answers");
   }
 
-  private void stepFor(long nanos, String what) {
+  @Override
+  public void stepFor(long nanos, String what) {
     long end = cluster.scheduler.nowNanos() + nanos;
     stepWhile(() -> cluster.scheduler.nowNanos() < end, WAIT_NANOS_MAX, what);
   }
@@ -192,6 +194,8 @@ public final class Simulation implements ActorWorkload.Run {
     }
     if (plan.workload() == Workload.EDITS) {
       actors = new EditWorkload(cluster, this, plan.operations());
+    } else if (plan.workload() == Workload.TIERS) {
+      actors = new TierWorkload(cluster, this, plan.operations());
     } else if (plan.workload() == Workload.BANK) {
       actors = new BankWorkload(cluster, this, plan.operations());
     }
@@ -332,7 +336,7 @@ public final class Simulation implements ActorWorkload.Run {
 
   void readFailed(Failure failure) {
     failedReads++;
-    if (failure.kind() == Failure.Kind.CORRUPT) {
+    if (failure.kind() == Failure.Kind.CORRUPT && !cluster.bucket.hasReadBadly()) {
       anomaly("a read failed: " + failure);
     }
   }

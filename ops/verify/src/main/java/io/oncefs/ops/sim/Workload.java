@@ -75,7 +75,12 @@ public enum Workload {
    * The servers are upgraded one at a time, and the feature level is raised. It runs only when it
    * is named.
    */
-  UPGRADE(1, 2, 1, 2, 500, 2, 50, 150);
+  UPGRADE(1, 2, 1, 2, 500, 2, 50, 150),
+  /**
+   * Edited files move between the chunkservers and a faulty object store, and the masters are
+   * restored from a backup. It runs only when it is named.
+   */
+  TIERS(1, 2, 1, 1, 500, 2, 50, 150);
 
   final int files;
   final int clients;
@@ -145,7 +150,7 @@ public enum Workload {
 
   /** Whether it is part of the cycle that runs when no workload is named. */
   public boolean rotates() {
-    return this != EDITS && this != BANK && this != UPGRADE;
+    return this != EDITS && this != BANK && this != UPGRADE && this != TIERS;
   }
 
   /** Returns the settings of named writers. */

@@ -37,13 +37,18 @@ class SimulationTest {
   }
 
   @Test
+  void noChunkIsLostInATierOrLeftInIt() throws InterruptedException {
+    run(Workload.TIERS, 8, 1);
+  }
+
+  @Test
   void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
     run(Workload.UPGRADE, 12, 2);
   }
 
   @ParameterizedTest
   @NullSource
-  @EnumSource(names = {"EDITS", "BANK", "UPGRADE"})
+  @EnumSource(names = {"EDITS", "BANK", "UPGRADE", "TIERS"})
   @EnabledIfSystemProperty(named = "oncefs.test.seeds", matches = "\\d+")
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void manySeedsPassAndReachEveryRareBranch(Workload workload) throws InterruptedException {

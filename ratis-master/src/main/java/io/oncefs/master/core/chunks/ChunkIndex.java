@@ -151,6 +151,32 @@ public final class ChunkIndex {
     return owner == null ? null : new FileTree(source).row(owner);
   }
 
+  /** Returns all files that refer to a chunk, including deleted ones. */
+  public List<FileId> referrers(ChunkRow chunk) {
+    return chunk.shared()
+        ? Scans.keys(
+                source
+                    .rows(ChunkTables.REFERENCES)
+                    .scan(Reference.first(chunk.id()), Reference.end(chunk.id())),
+                Integer.MAX_VALUE)
+            .stream()
+            .map(Reference::file)
+            .toList()
+        : List.of(chunk.file());
+  }
+
+  /**
+   * Whether the open or the next tail of a file inherits its writer table from this sealed chunk.
+   */
+  public boolean holdsWriterTable(ChunkRow chunk) {
+    FileRow file = new FileTree(source).row(chunk.file());
+    if (file == null || file.edits().access() != Access.WRITABLE) {
+      return false;
+    }
+    ChunkId tail = file.tail();
+    return chunk.id().equals(tail == null ? file.lastChunk() : existing(tail).predecessor());
+  }
+
   /**
    * Returns open chunks, oldest first.
    *

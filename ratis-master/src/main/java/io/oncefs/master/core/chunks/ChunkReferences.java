@@ -23,6 +23,7 @@ final class ChunkReferences {
   private final ReplicaCommands replicaCommands;
   private final ChunkIndex index;
   private final FileTree tree;
+  private final ChunkImages images;
 
   ChunkReferences(TableSource tables, ChunkRows chunks, ReplicaCommands replicaCommands) {
     this.chunks = chunks;
@@ -30,6 +31,7 @@ final class ChunkReferences {
     this.replicaCommands = replicaCommands;
     this.index = new ChunkIndex(tables::table);
     this.tree = new FileTree(tables::table);
+    this.images = new ChunkImages(tables, chunks, replicaCommands);
   }
 
   void add(ChunkId chunk, FileRow file) {
@@ -52,6 +54,7 @@ final class ChunkReferences {
       return;
     }
     chunks.delete(row);
+    images.free(chunk);
     for (Replica replica : row.replicas()) {
       replicaCommands.drop(new ReplicaKey(replica.store(), chunk.value()));
     }

@@ -8,6 +8,7 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.core.servers.Registry;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
@@ -45,6 +46,7 @@ public final class ReplicaCommands {
   private final Counters counters;
   private final Registry registry;
   private final ChunkIndex index;
+  private final TierIndex tiers;
 
   public ReplicaCommands(TableSource tables, ChunkRows chunks, Counters counters) {
     this.chunks = chunks;
@@ -54,6 +56,7 @@ public final class ReplicaCommands {
     this.counters = counters;
     this.registry = new Registry(tables::table);
     this.index = new ChunkIndex(tables::table);
+    this.tiers = new TierIndex(tables::table);
   }
 
   /** Orders the store to delete a replica that no chunk lists. */
@@ -143,7 +146,8 @@ public final class ReplicaCommands {
         || row.isRemoved()
         || !row.isReplica(command.store())
         || (row.isValid(command.store())
-            && decision.valid().size() - 1 < Math.max(1, command.keep()))) {
+            && decision.valid().size() - 1
+                < Math.max(tiers.hasIntactImage(row.id()) ? 0 : 1, command.keep()))) {
       return new Result.Cleared(0);
     }
     ReplicaKey key = new ReplicaKey(command.store(), row.id().value());

@@ -323,6 +323,7 @@ public final class Namespace {
               NamespaceTables.DELETED_FROM,
               NamespaceTables.RETENTION_USERS,
               NamespaceTables.RETENTION,
+              NamespaceTables.POLICIES,
               NamespaceTables.QUOTAS,
               NamespaceTables.USAGE,
               NamespaceTables.SNAPSHOTS)) {

@@ -6,6 +6,7 @@ import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.log.codec.FileRowCodecs;
 import io.oncefs.master.log.codec.RowCodecs;
 import io.oncefs.master.log.codec.SecurityRowCodecs;
+import io.oncefs.master.log.codec.TierCodecs;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.SnapshotRow;
@@ -15,6 +16,7 @@ import io.oncefs.master.tables.Codec;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.security.Permission;
@@ -79,6 +81,10 @@ public final class NamespaceTables {
   /** The retention of files and directories that have their own. */
   public static final TableSpec<FileId, RetentionRow> RETENTION =
       new TableSpec<>("retention", Keys.FILE, FileRowCodecs.RETENTION);
+
+  /** The storage policies of files and directories that have their own. */
+  public static final TableSpec<FileId, Policy> POLICIES =
+      new TableSpec<>("policies", Keys.FILE, TierCodecs.POLICY);
 
   /** The quotas of directories. Each of them has a complete row in {@link #USAGE}. */
   public static final TableSpec<FileId, Quota> QUOTAS =

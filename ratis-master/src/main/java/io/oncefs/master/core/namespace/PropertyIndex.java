@@ -10,6 +10,7 @@ import io.oncefs.master.model.UsageRow;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.FileProperties.Usage;
@@ -24,7 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the attributes, retention and quotas of files and directories. */
+/** Reads the attributes, retention, storage policies and quotas of files and directories. */
 public final class PropertyIndex {
   private final RowSource source;
   private final FileTree tree;
@@ -132,6 +133,20 @@ public final class PropertyIndex {
     return true;
   }
 
+  /** A storage policy, and the file or directory that it is set on. */
+  public record AppliedPolicy(FileId setOn, Policy policy) {}
+
+  /** Returns the nearest storage policy at or above a row, or null if there is none. */
+  public @Nullable AppliedPolicy policy(FileRow row) {
+    for (FileRow each : tree.lineage(row)) {
+      Policy policy = source.rows(NamespaceTables.POLICIES).get(each.id());
+      if (policy != null) {
+        return new AppliedPolicy(each.id(), policy);
+      }
+    }
+    return null;
+  }
+
   /** Returns what lies below a directory, or null if that is not counted. */
   public @Nullable Usage usage(FileId directory) {
     UsageRow row = source.rows(NamespaceTables.USAGE).get(directory);
@@ -140,13 +155,16 @@ public final class PropertyIndex {
 
   public FileProperties of(FileRow row) {
     AppliedRetention retention = retention(row);
+    AppliedPolicy policy = policy(row);
     return new FileProperties(
         attributes(row.id()),
         retention == null ? null : retention.row().retention(),
         retention == null ? "" : Objects.requireNonNullElse(tree.pathOf(retention.setOn()), ""),
         source.rows(NamespaceTables.QUOTAS).get(row.id()),
         usage(row.id()),
-        row.isInSnapshot() ? saved(row) : null);
+        row.isInSnapshot() ? saved(row) : null,
+        policy == null ? null : policy.policy(),
+        policy == null ? "" : Objects.requireNonNullElse(tree.pathOf(policy.setOn()), ""));
   }
 
   /** Returns what a snapshot of the row has to record. */

@@ -42,6 +42,7 @@ import io.oncefs.protocol.SecurityChange.IssueToken;
 import io.oncefs.protocol.SecurityChange.RenewToken;
 import io.oncefs.protocol.SecurityChange.RevokeToken;
 import io.oncefs.protocol.SecurityChange.RotateKey;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.security.User;
 import java.util.HashMap;
 import java.util.Map;
@@ -86,6 +87,11 @@ final class ChangeAccess {
     simple(DeleteSnapshot.class, (c, check) -> check.own(c.path()).remove(c.path()));
     rule(SetRetention.class, ChangeAccess::setRetention);
     simple(SetQuota.class, (c, check) -> check.require(false, "is not an administrator"));
+    simple(
+        FileChange.SetPolicy.class, (c, check) -> check.require(false, "is not an administrator"));
+    simple(TierChange.SetTier.class, (c, check) -> check.require(false, "is not an administrator"));
+    simple(
+        TierChange.RemoveTier.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(FileChange.SetPermission.class, ChangeAccess::setPermission);
     simple(IssueToken.class, ChangeAccess::issueToken);
     rule(RenewToken.class, (c, check, namespace) -> ownsToken(c.id(), check, namespace));

@@ -39,6 +39,7 @@ import io.oncefs.protocol.MasterRequest.Rename;
 import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
 import io.oncefs.protocol.SecurityChange;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.security.User;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,9 @@ public final class NamespaceOperations {
           row(SetReplication.class, new SetReplicationOperation()),
           row(SetRetention.class, new SetRetentionOperation()),
           row(SetQuota.class, new SetQuotaOperation()),
+          row(FileChange.SetPolicy.class, new TierOperations.SetStoragePolicy()),
+          row(TierChange.SetTier.class, new TierOperations.Define()),
+          row(TierChange.RemoveTier.class, new TierOperations.Remove()),
           row(FileChange.SetPermission.class, new SetPermissionOperation()),
           row(SecurityChange.IssueToken.class, new TokenOperations.Issue()),
           row(SecurityChange.RenewToken.class, new TokenOperations.Renew()),

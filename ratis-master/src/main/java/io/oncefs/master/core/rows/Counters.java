@@ -50,7 +50,7 @@ public final class Counters {
     /** A chunk can be published only under an id from this one up to {@link #RESERVED_TO}. */
     RESERVED_FROM("reserved-from", 0),
     RESERVED_TO("reserved-to", 0),
-    /** The next number of a copy or delete order. */
+    /** The next number of a copy or delete order, or of an upload. */
     NEXT_ORDER("next-order", 1),
     NEXT_DELETION("next-deletion", 1),
     /**
@@ -63,6 +63,10 @@ public final class Counters {
      * The cluster time of the last metadata restore. Trash that existed then ages from that time.
      */
     RESTORE_TIME_MILLIS("restored-led-millis", 0),
+    /** The lost masters may have used or deleted the objects of uploads with lower numbers. */
+    RESTORED_ATTEMPTS_TO("restored-attempts-to", 0),
+    /** The number of tiers. While it is 0, the tables of images are empty. */
+    TIERS("tiers", 0),
     /** 1 if the balancer is disabled. */
     BALANCING_OFF("balancing-off", 0),
     /** The top directory of the snapshot that is being built; 0 if there is none. */

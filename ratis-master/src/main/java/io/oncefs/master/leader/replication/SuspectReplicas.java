@@ -7,6 +7,7 @@ import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.leader.replication.ReplicaVerifier.Verdict;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Result;
@@ -159,8 +160,8 @@ public final class SuspectReplicas {
   }
 
   /**
-   * Retries postponed checks, and forgets damaged chunks that were deleted. Call it every few
-   * hundred milliseconds.
+   * Retries postponed checks, and forgets damaged chunks that were deleted or have an image. Call
+   * it every few hundred milliseconds.
    */
   public void tick() {
     queue.tick(clock.nanos());
@@ -174,7 +175,10 @@ public final class SuspectReplicas {
         views.read(
             rows -> {
               ChunkIndex index = new ChunkIndex(rows);
-              return batch.stream().filter(each -> index.row(each) != null).toList();
+              TierIndex tiers = new TierIndex(rows);
+              return batch.stream()
+                  .filter(each -> index.row(each) != null && !tiers.hasIntactImage(each))
+                  .toList();
             }));
   }
 

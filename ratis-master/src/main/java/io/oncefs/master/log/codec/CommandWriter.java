@@ -73,6 +73,11 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   }
 
   @Override
+  public Entries.Entry.Builder changeImages(Command.ChangeImages from) {
+    return entry.setChangeImages(TierCodecs.write(from));
+  }
+
+  @Override
   public Entries.Entry.Builder publishFile(Command.PublishFile from) {
     return entry.setPublishFile(ChangeEntries.write(from));
   }

@@ -89,6 +89,7 @@ public final class EntryCodec {
       case COMMIT_ROUND -> RoundCodec.read(entry.getCommitRound());
       case RESERVE_CHUNKS -> new Command.ReserveChunks(entry.getReserveChunks());
       case PUBLISH_FILE -> ChangeEntries.read(entry.getPublishFile());
+      case CHANGE_IMAGES -> TierCodecs.read(entry.getChangeImages());
       case COMMAND_NOT_SET ->
           throw new InvariantBroken(
               "the Raft log contains an unknown command, written by a newer master: start this"

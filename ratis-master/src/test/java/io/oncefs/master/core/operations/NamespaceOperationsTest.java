@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.SecurityChange;
+import io.oncefs.protocol.TierChange;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,11 @@ class NamespaceOperationsTest {
   @Test
   void everyChangeHasAnOperation() {
     assertEquals(
-        Stream.of(MasterRequest.Change.class, FileChange.class, SecurityChange.class)
+        Stream.of(
+                MasterRequest.Change.class,
+                FileChange.class,
+                SecurityChange.class,
+                TierChange.class)
             .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
             .filter(Class::isRecord)
             .collect(Collectors.toSet()),

@@ -16,6 +16,7 @@ import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
 import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.ImageStep;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.PlannedChunk;
@@ -30,12 +31,14 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,6 +68,17 @@ class EntryCodecTest {
         new Command.AssignDuty(STORE, AdminState.MAINTENANCE, 60_000),
         new Command.SwitchBalancing(true),
         new Command.RaiseFeatureLevel(FeatureLevel.V4),
+        new Command.ChangeImages(
+            Arrays.stream(ImageStep.Kind.values())
+                .map(
+                    kind ->
+                        new ImageStep(
+                            kind,
+                            "archive",
+                            new ImageId(new ChunkId(2), 3),
+                            4,
+                            List.of(CANDIDATES.get(0).store())))
+                .toList()),
         new Command.EmptyTrash(86_400_000, 100),
         new Command.PlanCopies(List.of(new CopyPlan(new ChunkId(2), CANDIDATES.get(1)))),
         new Command.SettleOrders(

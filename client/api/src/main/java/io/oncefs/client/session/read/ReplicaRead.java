@@ -272,8 +272,14 @@ final class ReplicaRead {
       if (isDone()) {
         return;
       }
+      String tier = cached.chunk().tier().isEmpty() ? "" : " in tier " + cached.chunk().tier();
       problems.add(
-          cached.chunk().description().chunk() + " at " + replica.address() + ": " + problem);
+          cached.chunk().description().chunk()
+              + tier
+              + " at "
+              + replica.address()
+              + ": "
+              + problem);
       if (tried < replicas.size()) {
         sendToNext(cached);
       } else if (unanswered == 0) {

@@ -14,6 +14,9 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.transfer.OptionalRequest;
+import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.TierStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -27,9 +30,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "df",
     description =
-        "Shows the disk space of the live chunkservers, and the bytes in files, trash and"
-            + " snapshots. Those count what you may list, before replication. Shared chunks count"
-            + " for each file.",
+        "Shows the disk space, and what is stored. The space is that of the live chunkservers."
+            + " Files, trash and snapshots count what you may list, before replication. Shared"
+            + " chunks count for each file. An administrator also sees the size of the objects in"
+            + " tiers.",
     footer = "oncefs df -H")
 public final class FreeSpaceCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -52,12 +56,14 @@ public final class FreeSpaceCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     CapacityInfo disks;
     Optional<StorageUsage> stored;
+    Long tierBytes;
     try (OnceFs fs = cluster.connect()) {
       if (path != null) {
         var unused = fs.stat(path);
       }
       disks = capacity(fs);
       stored = disksOnly ? Optional.empty() : usage(fs);
+      tierBytes = stored.isPresent() ? tierBytes(fs) : null;
     }
     long capacity = disks.capacityBytes();
     long used = capacity - disks.freeBytes();
@@ -72,7 +78,8 @@ public final class FreeSpaceCommand implements Callable<Integer> {
                     "chunkservers",
                     "fileBytes",
                     "trashBytes",
-                    "snapshotBytes")
+                    "snapshotBytes",
+                    "tierBytes")
                 .row(
                     sizes.cell(capacity, options),
                     sizes.cell(used, options),
@@ -81,12 +88,27 @@ public final class FreeSpaceCommand implements Callable<Integer> {
                     disks.chunkservers(),
                     cell(stored.map(StorageUsage::files)),
                     cell(stored.map(StorageUsage::trash)),
-                    cell(stored.map(StorageUsage::snapshots))));
+                    cell(stored.map(StorageUsage::snapshots)),
+                    tierBytes == null ? null : sizes.cell(tierBytes, options)));
     return 0;
   }
 
   private @Nullable Object cell(Optional<StorageUsage.Totals> totals) {
     return totals.map(each -> sizes.cell(each.bytes(), options)).orElse(null);
+  }
+
+  /** Returns null unless the caller is an administrator of a cluster that can have tiers. */
+  private @Nullable Long tierBytes(OnceFs fs)
+      throws OnceFsException, CommandFailure, InterruptedException {
+    if (fs.featureLevel() < FeatureLevel.V5.number() || !fs.whoami().role().equals("admin")) {
+      return null;
+    }
+    try (ChunkInspector masters = cluster.inspector()) {
+      return masters.tiers().tiers().stream().mapToLong(TierStatus::bytes).sum();
+    } catch (ChunkInspector.Failed failed) {
+      options.say("warning: the tiers are not counted: " + failed.getMessage());
+      return null;
+    }
   }
 
   private CapacityInfo capacity(OnceFs fs)

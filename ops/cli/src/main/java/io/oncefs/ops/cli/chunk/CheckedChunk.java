@@ -15,7 +15,7 @@ record CheckedChunk(
     FileStatus file, ChunkInfo chunk, long gap, boolean repeated, List<ReplicaCheck> replicas) {
   /** Returns the file's replication factor. */
   int replication() {
-    return file.options().replication();
+    return chunk.tier().isEmpty() ? file.options().replication() : 1;
   }
 
   /** Returns the same extent with another description of its chunk, and other results. */
@@ -24,7 +24,7 @@ record CheckedChunk(
         new ChunkInfo.Extent(chunk.start(), chunk.offsetInChunk(), chunk.end() - chunk.start());
     return new CheckedChunk(
         file,
-        new ChunkInfo(current.description(), current.sealedAt(), extent),
+        new ChunkInfo(current.description(), current.sealedAt(), extent, current.tier()),
         gap,
         repeated,
         results);

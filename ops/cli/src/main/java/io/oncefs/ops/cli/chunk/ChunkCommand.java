@@ -17,6 +17,7 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Inspected;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.Tier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,7 +31,16 @@ import picocli.CommandLine.Parameters;
     description = "Inspects the chunks of a file and their replicas.")
 public final class ChunkCommand {
   private static final String[] COLUMNS = {
-    "chunk", "start", "length", "state", "lsn", "digest", "replicas", "offsetInChunk", "writtenTo"
+    "chunk",
+    "start",
+    "length",
+    "state",
+    "lsn",
+    "digest",
+    "replicas",
+    "offsetInChunk",
+    "writtenTo",
+    "tier"
   };
 
   @Command(
@@ -104,7 +114,8 @@ public final class ChunkCommand {
           .map(ReplicaLocation::address)
           .collect(Collectors.joining(",")),
       chunk.offsetInChunk(),
-      chunk.description().file().value()
+      chunk.description().file().value(),
+      chunk.tier().isEmpty() ? Tier.REPLICATED : chunk.tier()
     };
   }
 
@@ -124,6 +135,14 @@ public final class ChunkCommand {
     Grid grid = Grid.of("store", "address", "state", "lsn", "length", "digest", "committed");
     try (ChunkInspector inspector = cluster.replicaInspector()) {
       ChunkInfo chunk = describe(inspector, number);
+      if (!chunk.tier().isEmpty()) {
+        options.say(
+            "chunk "
+                + number
+                + " is in tier "
+                + chunk.tier()
+                + "; these servers read it from there");
+      }
       for (ReplicaLocation each : chunk.description().replicas()) {
         ChunkReply reply =
             inspector.call(each, new ChunkRequest.Inspect(chunk.description().chunk()));
@@ -171,7 +190,7 @@ public final class ChunkCommand {
             "chunk " + number + " is open: only a sealed chunk can be verified",
             "oncefs chunk inspect " + number);
       }
-      for (ReplicaCheck each : new ReplicaChecks(inspector::callAsync).of(chunk)) {
+      for (ReplicaCheck each : new ReplicaChecks(inspector).of(chunk)) {
         intact &= each.isIntact();
         ReplicaLocation replica = each.replica();
         grid.row(

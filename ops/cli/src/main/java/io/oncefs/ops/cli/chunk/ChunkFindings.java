@@ -62,7 +62,7 @@ final class ChunkFindings {
       }
     }
     long intact = checked.intactReplicas();
-    if (intact < checked.replication()) {
+    if (intact < checked.replication() && checked.chunk().tier().isEmpty()) {
       row(
           checked,
           "UNDER_GOAL",

@@ -1,7 +1,9 @@
 package io.oncefs.ops.cli.chunk;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -26,13 +29,22 @@ final class ReplicaChecks {
   private static final int IN_FLIGHT_PER_SERVER = 2;
 
   private final BiFunction<ReplicaLocation, ChunkRequest, CompletableFuture<ChunkReply>> servers;
+  private final BiFunction<ReplicaLocation, ChunkId, CompletableFuture<ChunkReply>> images;
   private final Map<StoreId, Deque<CompletableFuture<?>>> latestByStore = new HashMap<>();
+
+  ReplicaChecks(ChunkInspector inspector) {
+    this(inspector::callAsync, inspector::verifyImage);
+  }
 
   /**
    * @param servers sends a request to a replica's server; its futures never fail
+   * @param images has a server check the image of a chunk
    */
-  ReplicaChecks(BiFunction<ReplicaLocation, ChunkRequest, CompletableFuture<ChunkReply>> servers) {
+  ReplicaChecks(
+      BiFunction<ReplicaLocation, ChunkRequest, CompletableFuture<ChunkReply>> servers,
+      BiFunction<ReplicaLocation, ChunkId, CompletableFuture<ChunkReply>> images) {
     this.servers = servers;
+    this.images = images;
   }
 
   /**
@@ -43,9 +55,17 @@ final class ReplicaChecks {
     if (sealedAt == null) {
       return CompletableFuture.completedFuture(List.of());
     }
-    ChunkRequest request = new ChunkRequest.Verify(chunk.description().chunk(), sealedAt);
+    ChunkId id = chunk.description().chunk();
+    ChunkRequest request = new ChunkRequest.Verify(id, sealedAt);
+    // An image is one copy, whichever server reads it.
+    boolean cold = !chunk.tier().isEmpty();
     List<CompletableFuture<ReplicaCheck>> checks =
-        chunk.description().replicas().stream().map(each -> start(each, request)).toList();
+        chunk.description().replicas().stream()
+            .limit(cold ? 1 : Long.MAX_VALUE)
+            .map(
+                each ->
+                    start(each, () -> cold ? images.apply(each, id) : servers.apply(each, request)))
+            .toList();
     return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> checks.stream().map(CompletableFuture::join).toList());
   }
@@ -59,13 +79,14 @@ final class ReplicaChecks {
     }
   }
 
-  private CompletableFuture<ReplicaCheck> start(ReplicaLocation replica, ChunkRequest request) {
+  private CompletableFuture<ReplicaCheck> start(
+      ReplicaLocation replica, Supplier<CompletableFuture<ChunkReply>> call) {
     Deque<CompletableFuture<?>> latest =
         latestByStore.computeIfAbsent(replica.store(), store -> idle());
     CompletableFuture<ReplicaCheck> check =
         latest
             .remove()
-            .thenCompose(previous -> servers.apply(replica, request))
+            .thenCompose(previous -> call.get())
             .thenApply(reply -> ReplicaCheck.of(replica, reply));
     latest.add(check);
     return check;

@@ -47,7 +47,7 @@ final class TreeCheck {
   TreeCheck(ChunkInspector inspector, boolean report) {
     this.inspector = inspector;
     this.report = report;
-    this.checks = new ReplicaChecks(inspector::callAsync);
+    this.checks = new ReplicaChecks(inspector);
   }
 
   /** Checks a file, or everything below a directory. */
@@ -114,7 +114,8 @@ final class TreeCheck {
       damaged.put(id, checked);
     }
     for (StoreId each : findings.add(checked)) {
-      if (report && !checked.repeated()) {
+      // A report of an image changes nothing but the health of its tier.
+      if ((report || !checked.chunk().tier().isEmpty()) && !checked.repeated()) {
         inspector.report(id, each);
       }
     }
@@ -140,6 +141,7 @@ final class TreeCheck {
       return null;
     }
     return replicas(current).equals(replicas(checked.chunk()))
+            && current.tier().equals(checked.chunk().tier())
         ? checked
         : checked.with(current, checks.of(current));
   }
@@ -156,8 +158,9 @@ final class TreeCheck {
     }
     List<ReplicaLocation> replicas = replicas(current);
     return !faulty.misplaced()
-        && replicas.size() >= faulty.replication()
-        && replicas.stream().noneMatch(each -> faulty.bad().contains(each.store()))
+        && (!current.tier().isEmpty()
+            || (replicas.size() >= faulty.replication()
+                && replicas.stream().noneMatch(each -> faulty.bad().contains(each.store()))))
         && checks.of(current).stream().allMatch(ReplicaCheck::isIntact);
   }
 

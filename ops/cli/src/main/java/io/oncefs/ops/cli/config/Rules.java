@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.config;
 
 import com.typesafe.config.Config;
+import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.Limits;
 import io.oncefs.common.config.ClientRules;
@@ -67,10 +68,17 @@ final class Rules {
     add(rules, defaults, Rule.size(Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX), "chunk-size");
 
     add(rules, chunkserver, Rule.text(HostPort::parse), "http");
-    add(rules, chunkserver, Rule.text(), "rack", "store");
+    add(rules, chunkserver, Rule.text(), "rack", "store", "tier-credentials");
+    add(rules, chunkserver, Rule.size(TierSettings.CACHE_BYTES_MIN, Long.MAX_VALUE), "tier-cache");
     add(rules, chunkserver, Rule.size(0, Long.MAX_VALUE), "memory", "reserve", "capacity");
     Rule rate = Rule.size(1, Long.MAX_VALUE);
-    add(rules, chunkserver, rate, "copy-bytes-per-second", "scrub-bytes-per-second");
+    add(
+        rules,
+        chunkserver,
+        rate,
+        "copy-bytes-per-second",
+        "scrub-bytes-per-second",
+        "tier-bytes-per-second");
     add(rules, chunkserver, count, "copies", "pipeline");
     add(rules, chunkserver, Rule.duration(1), "scrub-gap");
     add(rules, chunkserver, Rule.number(1, 64), "shards", "readers");

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.chunk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Digest;
@@ -29,7 +30,8 @@ class ReplicaChecksTest {
   private static final Position END = new Position(2, 100, Digest.NONE);
 
   private final List<Call> calls = new ArrayList<>();
-  private final ReplicaChecks checks = new ReplicaChecks(this::ask);
+  private final ReplicaChecks checks =
+      new ReplicaChecks(this::ask, (server, chunk) -> fail("no chunk is in a tier"));
 
   private record Call(String server, ChunkId chunk, CompletableFuture<ChunkReply> answer) {
     @Override

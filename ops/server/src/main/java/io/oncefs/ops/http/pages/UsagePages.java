@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the totals, quotas and snapshots that a caller may see, one page at a time. The field
- * names are a published interface.
+ * Serves the totals, quotas, snapshots and tiers that a caller may see, one page at a time. The
+ * field names are a published interface.
  */
 final class UsagePages {
   private UsagePages() {}
@@ -29,6 +29,9 @@ final class UsagePages {
 
   record SnapshotRow(String path, String source, long createdMs, boolean complete) {}
 
+  record TierRow(
+      String name, String url, long chunks, long bytes, long backlog, long damaged, String error) {}
+
   private interface Listing {
     Object page(CallerSession session, long after) throws PageFailure;
   }
@@ -40,7 +43,26 @@ final class UsagePages {
         Route.QUOTAS.path(),
         paged(master, UsagePages::quotas),
         Route.SNAPSHOTS.path(),
-        paged(master, UsagePages::snapshots));
+        paged(master, UsagePages::snapshots),
+        Route.TIERS.path(),
+        paged(master, (session, after) -> tiers(session)));
+  }
+
+  private static Map<String, Object> tiers(CallerSession session) throws PageFailure {
+    List<TierRow> rows =
+        session.ask(new MasterRequest.ListTiers(), MasterReply.Tiers.class).tiers().stream()
+            .map(
+                each ->
+                    new TierRow(
+                        each.tier().name(),
+                        each.tier().url(),
+                        each.chunks(),
+                        each.bytes(),
+                        each.backlogBytes(),
+                        each.damaged(),
+                        each.error()))
+            .toList();
+    return Map.of("tiers", rows);
   }
 
   private static Page paged(MasterView master, Listing listing) {

@@ -35,6 +35,9 @@ public interface MasterView extends NodeView {
 
   TransactionSummary transactions();
 
+  /** Returns the tiers if this master leads, and otherwise none. */
+  MasterReply.Tiers tiers();
+
   /** Returns a page of the undecided transactions, as far as this master has applied the log. */
   MasterReply.Transactions undecidedTransactions(long startAfter);
 

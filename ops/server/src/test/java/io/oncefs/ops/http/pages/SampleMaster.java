@@ -345,4 +345,9 @@ final class SampleMaster implements MasterView {
     }
     return "10.0.0." + peer.value().substring(1) + ":9642";
   }
+
+  @Override
+  public MasterReply.Tiers tiers() {
+    return MasterReply.Tiers.NONE;
+  }
 }

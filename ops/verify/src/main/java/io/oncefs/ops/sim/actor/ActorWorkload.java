@@ -21,6 +21,9 @@ public abstract class ActorWorkload {
     /** Steps the cluster until the future is complete. */
     <T> T await(CompletableFuture<T> future, String what);
 
+    /** Steps the cluster for this long. */
+    void stepFor(long nanos, String what);
+
     /** Runs application code; an exception in it is an anomaly. */
     void guarded(Runnable task);
 
@@ -52,6 +55,14 @@ public abstract class ActorWorkload {
 
   /** Checks the settled cluster. */
   public abstract void check(SimClient client);
+
+  /**
+   * Disturbs the checked cluster once more, and returns whether it must settle and be checked
+   * again.
+   */
+  public boolean disturb(SimClient client) {
+    return false;
+  }
 
   /** Deletes all files of the workload, after which none of their chunks may remain. */
   public abstract void deleteAll(SimClient client);

@@ -25,6 +25,7 @@ public final class SimCluster {
   public final SimScheduler scheduler;
   public final SimNetwork network;
   public final SimRaft raft;
+  public final SimBucket bucket;
   public final ReplicaOracle oracle = new ReplicaOracle();
   final DurabilityOracle durabilityOracle = new DurabilityOracle(oracle);
   public final List<SimMaster> masters = new ArrayList<>();
@@ -49,6 +50,7 @@ public final class SimCluster {
   public SimCluster(
       long seed, int masterCount, int serverCount, Set<Fault> expected, FaultHandler faults) {
     this.scheduler = new SimScheduler(seed);
+    this.bucket = new SimBucket(scheduler);
     this.raft = new SimRaft(scheduler, masterCount, oracle);
     this.network = new SimNetwork(scheduler, raft.coverage, durabilityOracle);
     this.clocksDiffer = expected.contains(Fault.CLOCK_RATES);
@@ -101,6 +103,25 @@ public final class SimCluster {
             network, "client" + (clients.size() + 1) + ":1", faults, masterAddresses, onStart);
     clients.add(client);
     return client;
+  }
+
+  /**
+   * Takes a backup of the masters' tables, and returns it as the number of entries that it
+   * includes.
+   */
+  public int backUp() {
+    return raft.size();
+  }
+
+  /**
+   * Replaces the masters' tables with a backup, as {@code oncefs metadata restore} does. The
+   * masters must be stopped.
+   *
+   * @param floor the lowest id that the restored masters may issue
+   */
+  public void restore(int backup, long floor) {
+    raft.truncate(backup);
+    masters.forEach(each -> each.restore(floor));
   }
 
   public int clientCount() {

@@ -26,7 +26,7 @@ public final class SimMaster extends SimNode {
 
   private final SimCluster cluster;
   private final NodeId id;
-  private final TableStore tables = MemoryTables.create();
+  private TableStore tables = MemoryTables.create();
   private final MetricRegistry metrics = new MetricRegistry();
   private @Nullable SimCommandLog log;
   private AppliedPosition checked = AppliedPosition.NOTHING;
@@ -39,6 +39,26 @@ public final class SimMaster extends SimNode {
 
   public TableStore tables() {
     return tables;
+  }
+
+  /** Rebuilds the tables from the log, and marks them as restored. */
+  void restore(long floor) {
+    tables = MemoryTables.create();
+    checked = AppliedPosition.NOTHING;
+    MasterState state = new MasterState(tables);
+    for (int i = 0; i < cluster.raft.size(); i++) {
+      SimRaft.Entry entry = cluster.raft.entry(i);
+      AppliedPosition position = new AppliedPosition(entry.term(), i);
+      boolean last = i == cluster.raft.size() - 1;
+      tables.apply(
+          position,
+          () -> {
+            state.apply(position, entry.command().toBytes());
+            if (last) {
+              state.skipIdsAfterRestore(floor);
+            }
+          });
+    }
   }
 
   @Override

@@ -118,6 +118,13 @@ public final class SimRaft {
     return entries.size();
   }
 
+  /** Forgets the entries from this index on. */
+  void truncate(int index) {
+    Checks.invariant(up.isEmpty(), "the log is truncated while masters run");
+    entries.subList(index, entries.size()).clear();
+    seen = Math.min(seen, index);
+  }
+
   Entry entry(int index) {
     return entries.get(index);
   }

@@ -12,6 +12,7 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.memory.MemoryDisk;
+import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
@@ -48,6 +49,9 @@ public final class SimServer extends SimNode {
 
   /** Frequent enough to find unread damage before the run ends. */
   private static final ScrubSettings SCRUB = new ScrubSettings(64L << 20, 20 * SECOND);
+
+  /** Gives a chunk several blocks and pages, and a cache that holds few of them. */
+  private static final TierSettings TIERS = new TierSettings("", Long.MAX_VALUE, 40_000, 5_000);
 
   private final SimCluster cluster;
   private final FaultHandler faults;
@@ -180,6 +184,7 @@ public final class SimServer extends SimNode {
             network.chunkCalls(started),
             network.masterCalls(started),
             opened,
+            cluster.bucket,
             shard -> committer,
             settings(),
             EngineMeter.NONE,
@@ -193,12 +198,14 @@ public final class SimServer extends SimNode {
   private NodeSettings settings() {
     NodeSettings defaults = NodeSettings.of(cluster.masterAddresses, address);
     NodeSettings tuned =
-        defaults.withCore(
-            defaults
-                .core()
-                .withWriterExpiry(WRITER_EXPIRY)
-                .withTables(TABLES)
-                .withDirectWrites(DIRECT_WRITES));
+        defaults
+            .withCore(
+                defaults
+                    .core()
+                    .withWriterExpiry(WRITER_EXPIRY)
+                    .withTables(TABLES)
+                    .withDirectWrites(DIRECT_WRITES))
+            .withTiers(TIERS);
     return cluster.disksCorrupt ? tuned.withScrub(SCRUB) : tuned;
   }
 

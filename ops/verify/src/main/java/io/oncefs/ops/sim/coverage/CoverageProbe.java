@@ -106,6 +106,16 @@ public enum CoverageProbe {
   PUT_UNDER_REPLICATED("a small file was published without all its replicas"),
   PUT_TAKEN_FOR_ORPHAN("the chunk of a put was deleted as an orphan before it could be published"),
 
+  // Only the workload with tiers reaches the following branches.
+  IMAGE_BEGIN("an upload began"),
+  IMAGE_CANCEL("an upload was abandoned, because its chunk should stay replicated"),
+  IMAGE_RELEASE("replicas were released in favour of an image"),
+  IMAGE_DROP("an image was dropped in favour of replicas"),
+  IMAGE_ADOPT("an object from before a restore was adopted"),
+  IMAGE_DAMAGED("an image failed its check"),
+  IMAGE_INTACT("an image passed its check again"),
+  IMAGE_ORPHAN("a sweep found an orphaned object"),
+  IMAGE_DELETED("an object was deleted"),
   // Only the bank workload reaches the branches from here on.
   TRANSFER_DUPLICATE("a sequence was run again after its commit"),
   TRANSFER_RESUMED("a sequence was run again while it was prepared"),
@@ -129,7 +139,12 @@ public enum CoverageProbe {
 
   /** Returns whether only the workload that edits files can reach it. */
   public boolean needsEdits() {
-    return compareTo(APPEND_TO_FINISHED) >= 0 && !needsBank();
+    return compareTo(APPEND_TO_FINISHED) >= 0 && compareTo(IMAGE_BEGIN) < 0;
+  }
+
+  /** Returns whether only the workload with tiers can reach it. */
+  public boolean needsTiers() {
+    return compareTo(IMAGE_BEGIN) >= 0 && !needsBank();
   }
 
   /** Returns whether only the bank workload can reach it. */

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * Runs editors, transactions, puts, writers, readers and tailers on a few shared paths, and checks
  * the outcome against {@link FileSystemModel}.
  */
-public final class EditWorkload extends ActorWorkload {
+public class EditWorkload extends ActorWorkload {
   private static final String SNAPSHOTS = "/snapshots";
   private static final List<String> DIRECTORIES =
       List.of(FileSystemModel.ROOT + "/plain", FileSystemModel.QUOTA_DIRECTORY);
@@ -198,12 +198,12 @@ public final class EditWorkload extends ActorWorkload {
     return ++records;
   }
 
-  String anyDirectory() {
+  protected final String anyDirectory() {
     return DIRECTORIES.get(cluster.scheduler.random().nextInt(DIRECTORIES.size()));
   }
 
   /** Returns a path outside the snapshots, which may not exist. */
-  String anyPath() {
+  protected final String anyPath() {
     return anyDirectory() + "/f" + cluster.scheduler.random().nextInt(FILES_PER_DIRECTORY);
   }
 

@@ -82,6 +82,7 @@ final class EditedFileReader extends EditActor {
             case TRIMMED -> position() < failure.detail() && failure.detail() <= file.firstOffset;
             case NOT_FOUND -> file.gone;
             case CLOSED -> workload.isOver();
+            case CORRUPT -> workload.cluster.bucket.hasReadBadly();
             default -> failure.kind() == Failure.Kind.UNAVAILABLE;
           };
       model.require(justified, "a read at", position(), "failed without reason:", failure);

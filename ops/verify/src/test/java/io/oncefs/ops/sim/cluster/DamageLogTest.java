@@ -63,6 +63,7 @@ class DamageLogTest {
             (to, request, timeoutNanos, listener) -> {},
             (master, request, timeoutNanos, listener) -> {},
             store,
+            new SimBucket(scheduler),
             shard -> new SimCommitter(scheduler, host, store),
             NodeSettings.of(List.of("master:1"), "here:1").withScrub(NO_SCRUB),
             EngineMeter.NONE,

@@ -4,6 +4,7 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.StoragePolicy;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -77,6 +78,15 @@ public final class StatCommand implements Callable<Integer> {
       fields.put("chunkBytes", sizes.cell(info.chunkBytes(), options));
       fields.put("firstOffset", sizes.cell(info.firstOffset(), options));
       fields.put("finished", info.finished());
+      TierUsage usage = new TierUsage();
+      usage.add(fs, info);
+      usage.bytes().remove(StoragePolicy.REPLICATED.tier());
+      if (!usage.bytes().isEmpty()) {
+        fields.put("tiers", String.join(",", usage.bytes().keySet()));
+        fields.put(
+            "tierBytes",
+            sizes.cell(usage.bytes().values().stream().mapToLong(Long::longValue).sum(), options));
+      }
     }
     fields.put("inSnapshot", info.inSnapshot());
     if (Credentials.processDefault().connectsWithTls()) {

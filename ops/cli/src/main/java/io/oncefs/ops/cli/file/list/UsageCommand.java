@@ -4,6 +4,7 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.QuotaInfo;
+import io.oncefs.client.StoragePolicy;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -52,6 +53,11 @@ public final class UsageCommand implements Callable<Integer> {
   @Option(names = "--walk", description = "Walk a directory even if it has a quota.")
   private boolean walk;
 
+  @Option(
+      names = "--tiers",
+      description = "Print the bytes of each path in each tier, and those that are replicated.")
+  private boolean tiers;
+
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
@@ -60,12 +66,15 @@ public final class UsageCommand implements Callable<Integer> {
   private List<String> paths = List.of("/");
 
   private final Grid grid = Grid.of("bytes", "files", "directories", "chunks", "path");
+  private final Grid byTier = Grid.of("bytes", "tier", "path");
 
   @Override
   public Integer call() throws Exception {
     RangeCheck.check("--max-depth", depth, 0, Integer.MAX_VALUE);
-    if (summarize && depth > 0) {
-      throw new CommandFailure(ExitCode.USAGE, "--summarize cannot be combined with --max-depth");
+    if ((summarize || tiers) && depth > 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          (tiers ? "--tiers" : "--summarize") + " cannot be combined with --max-depth");
     }
     PathFailures failures = new PathFailures();
     AbandonedUploads abandoned = AbandonedUploads.byLocalClock();
@@ -77,11 +86,20 @@ public final class UsageCommand implements Callable<Integer> {
         };
     try (OnceFs fs = cluster.connect()) {
       for (String path : Globs.expand(fs, paths)) {
-        failures.attempt(path, () -> measure(fs, path, new Usage(onFile, failures)));
+        failures.attempt(
+            path,
+            () -> {
+              if (tiers) {
+                measureTiers(fs, path, onFile, failures);
+              } else {
+                measure(fs, path, new Usage(onFile, failures));
+              }
+            });
       }
     }
-    if (!grid.rows().isEmpty()) {
-      options.output().print(grid);
+    Grid shown = tiers ? byTier : grid;
+    if (!shown.rows().isEmpty()) {
+      options.output().print(shown);
     }
     inexact.report(options);
     abandoned.report(options);
@@ -109,6 +127,22 @@ public final class UsageCommand implements Callable<Integer> {
     addRow(path, usage);
     if (usage.tooDeep() > 0) {
       options.say(path + ": " + usage.warning());
+    }
+  }
+
+  private void measureTiers(
+      OnceFs fs, String path, Consumer<FileInfo> onFile, PathFailures failures)
+      throws OnceFsException {
+    TierUsage usage = new TierUsage();
+    Usage walked =
+        new Usage(
+            onFile.andThen(file -> failures.attempt(file.path(), () -> usage.add(fs, file))),
+            failures);
+    walked.add(fs, fs.stat(path), 0, (directory, below) -> {});
+    usage.bytes().putIfAbsent(StoragePolicy.REPLICATED.tier(), 0L);
+    usage.bytes().forEach((tier, bytes) -> byTier.row(sizes.cell(bytes, options), tier, path));
+    if (walked.tooDeep() > 0) {
+      options.say(path + ": " + walked.warning());
     }
   }
 

@@ -1,0 +1,67 @@
+package io.oncefs.chunk.tier;
+
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.Tier;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Reaches the buckets of tiers. Keys are relative to a tier's prefix.
+ *
+ * <p>Every call blocks, ends within a bounded time, and may be made on any thread. A put or a
+ * delete that throws may still take effect, even much later. The messages of exceptions are shown
+ * to users, and must contain no secret.
+ */
+public interface BucketClient {
+  /**
+   * Stores an object completely or not at all. It uses the bandwidth that {@link #throttle} limits.
+   */
+  void put(Tier tier, String key, Content content) throws IOException;
+
+  /**
+   * Reads a range of at least one byte.
+   *
+   * @return fewer bytes if the object ends earlier, and none if it does not exist
+   */
+  Slice get(Tier tier, String key, long offset, int length) throws IOException;
+
+  /**
+   * Lists the objects whose keys start with a prefix, by ascending key. An empty page is the last
+   * one.
+   *
+   * @param startAfter the last key of the previous page; empty for the first page
+   */
+  List<Entry> list(Tier tier, String prefix, String startAfter, int max) throws IOException;
+
+  /** Deletes an object, if it exists. */
+  void delete(Tier tier, String key) throws IOException;
+
+  /** Waits until background work may transfer this many bytes. */
+  void throttle(int bytes);
+
+  /** An object in a listing. */
+  record Entry(String key, long bytes) {}
+
+  /** The bytes of an object, which can be read repeatedly. */
+  interface Content {
+    long length();
+
+    /** Returns some bytes, at least one, from an offset below the length. */
+    Slice read(long offset) throws IOException;
+
+    /** Returns content that is in memory. */
+    static Content of(Slice bytes) {
+      return new Content() {
+        @Override
+        public long length() {
+          return bytes.length();
+        }
+
+        @Override
+        public Slice read(long offset) {
+          return bytes.slice((int) offset, bytes.length() - (int) offset);
+        }
+      };
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.oncefs.chunk.tier;
+
+import com.google.common.base.Throwables;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.ImageFooter;
+import io.oncefs.protocol.ImageFooter.Section;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Keeps the footers and the checked sections of images that were read recently. Threads that need
+ * the same section share one download. Thread-safe.
+ */
+final class ImageCache {
+  private static final int ENTRY_BYTES = 256;
+
+  /** A bound for the heap of one page's index, which has up to 64 ranges. */
+  private static final int PAGE_INDEX_BYTES = 3_000;
+
+  private final Cache<ImageLocation, ImageFooter> footers;
+  private final Cache<Key, Slice> sections;
+
+  private record Key(ImageId image, Section section) {}
+
+  ImageCache(long bytes) {
+    this.footers =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(bytes / 4)
+            .weigher(
+                (ImageLocation key, ImageFooter footer) ->
+                    ENTRY_BYTES + PAGE_INDEX_BYTES * footer.pages().size())
+            .build();
+    this.sections =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(bytes - bytes / 4)
+            .weigher((Key key, Slice section) -> ENTRY_BYTES + section.length())
+            .build();
+  }
+
+  ImageFooter footer(ImageLocation image, Callable<ImageFooter> download) throws IOException {
+    return get(footers, image, download);
+  }
+
+  Slice section(ImageLocation image, Section section, Callable<Slice> download) throws IOException {
+    return get(sections, new Key(image.id(), section), download);
+  }
+
+  private static <K, V> V get(Cache<K, V> cache, K key, Callable<V> download) throws IOException {
+    try {
+      return cache.get(key, download);
+    } catch (ExecutionException | UncheckedExecutionException failed) {
+      Throwables.throwIfInstanceOf(
+          Objects.requireNonNullElse(failed.getCause(), failed), IOException.class);
+      throw new IllegalStateException("a download of " + key + " failed unexpectedly", failed);
+    }
+  }
+}

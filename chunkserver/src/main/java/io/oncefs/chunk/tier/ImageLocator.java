@@ -1,0 +1,88 @@
+package io.oncefs.chunk.tier;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.oncefs.chunk.maintenance.LeaderClient;
+import io.oncefs.common.ChunkId;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.EventLoop;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the masters where the images of chunks are, and remembers the answers. Thread-safe. */
+final class ImageLocator {
+  private static final int CACHED_MAX = 4_096;
+  private static final int LOOKUPS_MAX = 32;
+
+  /** A read does not wait longer for the masters, because another server may have a replica. */
+  private static final long WAIT_NANOS = 500_000_000L;
+
+  private final EventLoop loop;
+  private final LeaderClient leader;
+  private final Cache<ChunkId, ImageLocation> known =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(CACHED_MAX).build();
+
+  /** The callers who wait for each lookup. Used on the loop. */
+  private final Map<ChunkId, List<Consumer<@Nullable ImageLocation>>> lookups = new HashMap<>();
+
+  ImageLocator(EventLoop loop, LeaderClient leader) {
+    this.loop = loop;
+    this.leader = leader;
+  }
+
+  /**
+   * Answers with the location, or with null if the chunk has no image or the masters do not answer
+   * in time.
+   */
+  void locate(ChunkId chunk, Consumer<@Nullable ImageLocation> answer) {
+    ImageLocation cached = known.getIfPresent(chunk);
+    if (cached != null) {
+      answer.accept(cached);
+    } else {
+      loop.execute(() -> lookUp(chunk, answer));
+    }
+  }
+
+  private void lookUp(ChunkId chunk, Consumer<@Nullable ImageLocation> answer) {
+    if (!lookups.containsKey(chunk)) {
+      if (lookups.size() >= LOOKUPS_MAX) {
+        answer.accept(null);
+        return;
+      }
+      lookups.put(chunk, new ArrayList<>());
+      leader.ask(new MasterRequest.LocateImage(chunk), reply -> onReply(chunk, reply));
+    }
+    List<Consumer<@Nullable ImageLocation>> waiting = Objects.requireNonNull(lookups.get(chunk));
+    waiting.add(answer);
+    loop.after(
+        WAIT_NANOS,
+        () -> {
+          if (waiting.remove(answer)) {
+            answer.accept(null);
+          }
+        });
+  }
+
+  private void onReply(ChunkId chunk, MasterReply reply) {
+    ImageLocation image = reply instanceof MasterReply.Image found ? found.location() : null;
+    if (image != null) {
+      known.put(chunk, image);
+    }
+    List<Consumer<@Nullable ImageLocation>> waiting = Objects.requireNonNull(lookups.remove(chunk));
+    while (!waiting.isEmpty()) {
+      waiting.remove(0).accept(image);
+    }
+  }
+
+  /** Makes the next read of the chunk ask the masters again. */
+  void forget(ChunkId chunk) {
+    known.invalidate(chunk);
+  }
+}

@@ -1,0 +1,229 @@
+package io.oncefs.chunk.tier;
+
+import io.oncefs.chunk.engine.DigestVerifier;
+import io.oncefs.chunk.engine.RecordPage;
+import io.oncefs.common.Position;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.Batch;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.Batches;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FirstBatch;
+import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.ImageFooter;
+import io.oncefs.protocol.ImageFooter.Page;
+import io.oncefs.protocol.ImageFooter.Section;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.RecordKind;
+import io.oncefs.protocol.WriterTable;
+import io.oncefs.wire.codec.ImageCodec;
+import io.oncefs.wire.codec.MalformedMessage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads one image from its bucket. It checks every section against its checksum before it uses it.
+ */
+final class ImageReader {
+  /**
+   * The first download takes this much from the end of the image, which usually includes the
+   * footer.
+   */
+  private static final int TAIL_BYTES = 32 << 10;
+
+  private final ImageLocation image;
+  private final Source source;
+  private final ImageCache cache;
+  private final ImageFooter footer;
+
+  /** Downloads ranges of the image, as {@link BucketClient#get} does. */
+  interface Source {
+    Slice get(long offset, int length) throws IOException;
+  }
+
+  ImageReader(ImageLocation image, Source source, ImageCache cache) throws IOException {
+    this.image = image;
+    this.source = source;
+    this.cache = cache;
+    this.footer = cache.footer(image, this::readFooter);
+  }
+
+  private ImageFooter readFooter() throws IOException {
+    if (image.bytes() < ImageFormat.TRAILER_BYTES) {
+      throw new ImageDamaged(image, "is too short");
+    }
+    long tailOffset = Math.max(0, image.bytes() - TAIL_BYTES);
+    Slice tail = range(tailOffset, (int) (image.bytes() - tailOffset));
+    Section section =
+        ImageFormat.footer(
+            image,
+            tail.slice(tail.length() - ImageFormat.TRAILER_BYTES, ImageFormat.TRAILER_BYTES));
+    Slice bytes =
+        section.offset() < tailOffset
+            ? read(section)
+            : checked(section, tail.slice((int) (section.offset() - tailOffset), section.length()));
+    ImageFooter found = decode(ImageCodec::readFooter, bytes);
+    boolean sealKnown = !image.sealedAt().equals(Position.ZERO);
+    if (!found.chunk().equals(image.id().chunk())
+        || (sealKnown && !found.sealedAt().equals(image.sealedAt()))) {
+      throw new ImageDamaged(
+          image,
+          "holds "
+              + found.chunk()
+              + " up to "
+              + found.sealedAt()
+              + ", which is not the logged seal");
+    }
+    return found;
+  }
+
+  Position sealedAt() {
+    return footer.sealedAt();
+  }
+
+  /** Returns bytes from an offset below the chunk's length, at most to the end of their block. */
+  Slice payload(long offset, int max) throws IOException {
+    Section block = footer.block((int) (offset / footer.blockBytes()));
+    return read(block)
+        .slice((int) (offset - block.offset()), (int) Math.min(max, block.end() - offset));
+  }
+
+  WriterTable writers() throws IOException {
+    return decode(ImageCodec::readWriters, read(footer.writers()));
+  }
+
+  /** Searches the pages whose ranges include one of the sequence numbers. */
+  ChunkReply find(ChunkRequest.FindRecords request) throws IOException {
+    RecordPage found = new RecordPage(request, footer.sealedAt().lsn());
+    for (Page page :
+        footer.pages().subList(Math.max(0, pageOf(request.fromLsn())), footer.pages().size())) {
+      if (page.mayHold(request.writer(), request.fromSequence(), request.toSequence())) {
+        long lsn = page.before().lsn();
+        for (List<IdempotencyRecord> batch : records(page)) {
+          if (lsn >= request.fromLsn() && !found.add(lsn, batch)) {
+            return found.reply(true);
+          }
+          lsn++;
+        }
+      }
+    }
+    return found.reply(true);
+  }
+
+  /**
+   * Returns batch 0, or some batches from an LSN below the seal, at most to the end of their page.
+   */
+  Batches batches(long fromLsn, int maxBytes) throws IOException {
+    if (fromLsn == 0) {
+      return new Batches(
+          Position.ZERO, decode(ImageCodec::readFirstBatch, read(footer.firstBatch())), List.of());
+    }
+    int index = pageOf(fromLsn);
+    List<Batch> batches = new ArrayList<>();
+    Position before = index < 0 ? Position.ZERO : footer.pages().get(index).before();
+    long bytes = 0;
+    for (List<IdempotencyRecord> records :
+        index < 0 ? List.<List<IdempotencyRecord>>of() : records(footer.pages().get(index))) {
+      int length =
+          records.stream()
+              .filter(each -> each.kind() == RecordKind.APPEND)
+              .mapToInt(IdempotencyRecord::length)
+              .sum();
+      if (before.lsn() < fromLsn) {
+        before =
+            new Position(
+                before.lsn() + 1,
+                before.length() + length,
+                new Batch(records, Slice.EMPTY).after(before).digest());
+      } else if (batches.isEmpty() || bytes < maxBytes) {
+        batches.add(new Batch(records, payloadOf(before.length() + bytes, length)));
+        bytes += length;
+      }
+    }
+    if (batches.isEmpty()) {
+      throw new ImageDamaged(image, "lacks batch " + fromLsn);
+    }
+    return new Batches(before, null, batches);
+  }
+
+  /**
+   * Reads the whole image, and compares its digest with the seal and its bytes with the records'
+   * checksums.
+   */
+  void verify() throws IOException {
+    Position at = Position.ZERO;
+    while (at.lsn() < footer.sealedAt().lsn()) {
+      Batches frame = batches(at.lsn(), Integer.MAX_VALUE);
+      if (!frame.before().equals(at)
+          || !frame.batches().stream().allMatch(DigestVerifier::bytesMatch)) {
+        throw new ImageDamaged(image, "does not match its records after " + at);
+      }
+      FirstBatch first = frame.first();
+      at = first == null ? at : first.after(at);
+      for (Batch each : frame.batches()) {
+        at = each.after(at);
+      }
+    }
+    if (!at.equals(footer.sealedAt())) {
+      throw new ImageDamaged(image, "does not match the digest of its seal");
+    }
+    read(footer.writers());
+  }
+
+  /** Returns the index of the page with this batch, or -1 if it precedes all pages. */
+  private int pageOf(long lsn) {
+    return (int) footer.pages().stream().takeWhile(each -> each.before().lsn() <= lsn).count() - 1;
+  }
+
+  private List<List<IdempotencyRecord>> records(Page page) throws IOException {
+    return decode(ImageCodec::readPage, read(page.section()));
+  }
+
+  private Slice payloadOf(long offset, int length) throws IOException {
+    if (length < 0 || offset + length > footer.sealedAt().length()) {
+      throw new ImageDamaged(image, "has records beyond its end");
+    }
+    byte[] bytes = new byte[length];
+    for (int done = 0; done < length; ) {
+      Slice piece = payload(offset + done, length - done);
+      piece.copyTo(bytes, done);
+      done += piece.length();
+    }
+    return Slice.of(bytes);
+  }
+
+  private Slice read(Section section) throws IOException {
+    return section.length() == 0
+        ? Slice.EMPTY
+        : cache.section(
+            image, section, () -> checked(section, range(section.offset(), section.length())));
+  }
+
+  private Slice range(long offset, int length) throws IOException {
+    Slice bytes = source.get(offset, length);
+    if (bytes.length() != length) {
+      throw new ImageDamaged(image, "is missing or too short");
+    }
+    return bytes;
+  }
+
+  private Slice checked(Section section, Slice bytes) throws ImageDamaged {
+    if (bytes.crc32c() != section.crc32c()) {
+      throw new ImageDamaged(image, "does not match its checksum at offset " + section.offset());
+    }
+    return bytes;
+  }
+
+  private interface Decoder<T> {
+    T decode(Slice bytes) throws MalformedMessage;
+  }
+
+  private <T> T decode(Decoder<T> decoder, Slice bytes) throws ImageDamaged {
+    try {
+      return decoder.decode(bytes);
+    } catch (MalformedMessage malformed) {
+      throw new ImageDamaged(image, "cannot be decoded: " + malformed.getMessage());
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.oncefs.protocol;
+
+import static io.oncefs.protocol.CallContext.Role.ADMIN;
+
+/** A change to the cluster's tiers. */
+public sealed interface TierChange extends MasterRequest.Change {
+  @Override
+  default FeatureLevel level() {
+    return FeatureLevel.V5;
+  }
+
+  /**
+   * Defines or changes a tier, once every live chunkserver has shown that it can use the bucket.
+   */
+  @SentBy(ADMIN)
+  record SetTier(RequestId request, Tier tier) implements TierChange {}
+
+  /**
+   * Removes a tier that holds no chunk, and that no policy names.
+   *
+   * @param abandon whether objects that wait to be deleted may be left in the bucket
+   */
+  @SentBy(ADMIN)
+  record RemoveTier(RequestId request, String name, boolean abandon) implements TierChange {}
+}

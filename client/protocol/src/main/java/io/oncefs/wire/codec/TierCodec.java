@@ -1,0 +1,223 @@
+package io.oncefs.wire.codec;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.ChunkReply.Images;
+import io.oncefs.protocol.ChunkReply.StoredImage;
+import io.oncefs.protocol.ChunkRequest.DeleteImages;
+import io.oncefs.protocol.ChunkRequest.ListImages;
+import io.oncefs.protocol.ChunkRequest.ProbeTier;
+import io.oncefs.protocol.ChunkRequest.RecallImage;
+import io.oncefs.protocol.ChunkRequest.TierTask;
+import io.oncefs.protocol.ChunkRequest.UploadImage;
+import io.oncefs.protocol.ChunkRequest.VerifyImage;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.TierChange;
+import io.oncefs.protocol.TierStatus;
+import io.oncefs.wire.proto.DeleteImagesRequest;
+import io.oncefs.wire.proto.ImageLocationProto;
+import io.oncefs.wire.proto.ImagesProto;
+import io.oncefs.wire.proto.ListImagesRequest;
+import io.oncefs.wire.proto.RequestIdProto;
+import io.oncefs.wire.proto.StoredImageProto;
+import io.oncefs.wire.proto.TierChangeRequest;
+import io.oncefs.wire.proto.TierProto;
+import io.oncefs.wire.proto.TierStatusProto;
+import io.oncefs.wire.proto.TierTaskRequest;
+import io.oncefs.wire.proto.TiersReply;
+
+/** Converts tiers, their changes and the tasks in their buckets to and from Protobuf. */
+final class TierCodec {
+  /** The limit of a key in S3. */
+  private static final int KEY_BYTES_MAX = 1_024;
+
+  private TierCodec() {}
+
+  static String text(String what, String text) {
+    return FieldChecks.text(Tier.TEXT_BYTES_MAX, "tier's " + what, text);
+  }
+
+  private static TierProto write(Tier tier) {
+    return TierProto.newBuilder()
+        .setName(tier.name())
+        .setEndpoint(tier.endpoint())
+        .setRegion(tier.region())
+        .setBucket(tier.bucket())
+        .setPrefix(tier.prefix())
+        .setMinChunkBytes(tier.minChunkBytes())
+        .build();
+  }
+
+  private static Tier read(TierProto from) {
+    Tier tier =
+        new Tier(
+            text("name", from.getName()),
+            text("endpoint", from.getEndpoint()),
+            text("region", from.getRegion()),
+            text("bucket", from.getBucket()),
+            text("prefix", from.getPrefix()),
+            from.getMinChunkBytes());
+    String problem = tier.problem();
+    if (problem != null) {
+      throw new IllegalArgumentException(problem);
+    }
+    return tier;
+  }
+
+  private static StoredImageProto write(ImageId id, long bytes) {
+    return StoredImageProto.newBuilder()
+        .setChunk(id.chunk().value())
+        .setAttempt(id.attempt())
+        .setBytes(bytes)
+        .build();
+  }
+
+  private static StoredImage read(StoredImageProto from) {
+    return new StoredImage(
+        new ImageId(
+            new ChunkId(from.getChunk()),
+            FieldChecks.notNegative("image.attempt", from.getAttempt())),
+        FieldChecks.notNegative("image.bytes", from.getBytes()));
+  }
+
+  static ImageLocationProto write(ImageLocation image) {
+    return ImageLocationProto.newBuilder()
+        .setTier(write(image.tier()))
+        .setImage(write(image.id(), image.bytes()))
+        .setSealedAt(ValueCodec.write(image.sealedAt()))
+        .build();
+  }
+
+  static ImageLocation read(ImageLocationProto from) {
+    StoredImage image = read(from.getImage());
+    return new ImageLocation(
+        read(from.getTier()),
+        image.id(),
+        ValueCodec.readPosition("image.sealed_at", from.hasSealedAt(), from.getSealedAt()),
+        image.bytes());
+  }
+
+  static ImagesProto write(Images page) {
+    return ImagesProto.newBuilder()
+        .addAllImages(page.images().stream().map(each -> write(each.id(), each.bytes())).toList())
+        .setNext(page.next())
+        .build();
+  }
+
+  static Images read(ImagesProto from) {
+    return new Images(
+        FieldChecks.list(0, Limits.PAGE_MAX, "images", from.getImagesList(), TierCodec::read),
+        FieldChecks.text(KEY_BYTES_MAX, "next key", from.getNext()));
+  }
+
+  static TierTaskRequest write(TierTask task) {
+    TierTaskRequest.Builder to = TierTaskRequest.newBuilder();
+    if (task instanceof ProbeTier) {
+      to.setProbe(write(task.tier()));
+    } else if (task instanceof ListImages list) {
+      to.setList(
+          ListImagesRequest.newBuilder()
+              .setTier(write(list.tier()))
+              .setStartAfter(list.startAfter())
+              .setMax(list.max()));
+    } else if (task instanceof UploadImage upload) {
+      to.setUpload(write(new ImageLocation(upload.tier(), upload.id(), upload.sealedAt(), 0)));
+    } else if (task instanceof VerifyImage verify) {
+      to.setVerify(write(verify.image()));
+    } else if (task instanceof RecallImage recall) {
+      to.setRecall(write(recall.image()));
+    } else {
+      to.setDelete(
+          DeleteImagesRequest.newBuilder()
+              .setTier(write(task.tier()))
+              .addAllImages(
+                  ((DeleteImages) task).ids().stream().map(each -> write(each, 0)).toList()));
+    }
+    return to.build();
+  }
+
+  static TierTask read(TierTaskRequest from) {
+    return switch (from.getTaskCase()) {
+      case PROBE -> new ProbeTier(read(from.getProbe()));
+      case LIST ->
+          new ListImages(
+              read(from.getList().getTier()),
+              FieldChecks.text(KEY_BYTES_MAX, "first key", from.getList().getStartAfter()),
+              FieldChecks.within(1, Limits.PAGE_MAX, "list_images.max", from.getList().getMax()));
+      case UPLOAD -> {
+        ImageLocation image = read(from.getUpload());
+        yield new UploadImage(image.tier(), image.id(), image.sealedAt());
+      }
+      case VERIFY -> new VerifyImage(read(from.getVerify()));
+      case RECALL -> new RecallImage(read(from.getRecall()));
+      case DELETE ->
+          new DeleteImages(
+              read(from.getDelete().getTier()),
+              FieldChecks.list(
+                  0,
+                  Limits.PAGE_MAX,
+                  "images",
+                  from.getDelete().getImagesList(),
+                  each -> read(each).id()));
+      case TASK_NOT_SET ->
+          throw new IllegalArgumentException("the request is missing or newer than this process");
+    };
+  }
+
+  static TierChangeRequest write(RequestIdProto request, TierChange change) {
+    TierChangeRequest.Builder to = TierChangeRequest.newBuilder().setRequest(request);
+    if (change instanceof TierChange.RemoveTier remove) {
+      return to.setRemove(remove.name()).setAbandon(remove.abandon()).build();
+    }
+    return to.setSet(write(((TierChange.SetTier) change).tier())).build();
+  }
+
+  static TierChange read(RequestId request, TierChangeRequest from) {
+    return switch (from.getChangeCase()) {
+      case SET -> new TierChange.SetTier(request, read(from.getSet()));
+      case REMOVE ->
+          new TierChange.RemoveTier(request, text("name", from.getRemove()), from.getAbandon());
+      case CHANGE_NOT_SET ->
+          throw new IllegalArgumentException("the request is missing or newer than this process");
+    };
+  }
+
+  static TiersReply write(MasterReply.Tiers reply) {
+    TiersReply.Builder to = TiersReply.newBuilder().setReplicatedBytes(reply.replicatedBytes());
+    for (TierStatus each : reply.tiers()) {
+      to.addTiers(
+          TierStatusProto.newBuilder()
+              .setTier(write(each.tier()))
+              .setChunks(each.chunks())
+              .setBytes(each.bytes())
+              .setBacklogBytes(each.backlogBytes())
+              .setDamaged(each.damaged())
+              .setToDelete(each.toDelete())
+              .setError(FieldChecks.clipped(each.error())));
+    }
+    return to.build();
+  }
+
+  static MasterReply.Tiers read(TiersReply from) {
+    return new MasterReply.Tiers(
+        FieldChecks.list(
+            0,
+            Tier.COUNT_MAX,
+            "tiers",
+            from.getTiersList(),
+            each ->
+                new TierStatus(
+                    read(each.getTier()),
+                    each.getChunks(),
+                    each.getBytes(),
+                    each.getBacklogBytes(),
+                    each.getDamaged(),
+                    each.getToDelete(),
+                    FieldChecks.text(Limits.TEXT_BYTES_MAX, "error", each.getError()))),
+        from.getReplicatedBytes());
+  }
+}

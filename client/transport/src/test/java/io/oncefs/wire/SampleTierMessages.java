@@ -1,0 +1,77 @@
+package io.oncefs.wire;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Digest;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Generation;
+import io.oncefs.common.Id128;
+import io.oncefs.common.Position;
+import io.oncefs.protocol.ChunkDescription;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileProperties;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.TierChange;
+import io.oncefs.protocol.TierStatus;
+import java.util.List;
+
+/** Sample messages about tiers and images. */
+final class SampleTierMessages {
+  private static final RequestId ID = new RequestId(new Id128(1, 2), 3);
+  private static final Tier TIER =
+      new Tier("archive", "https://[::1]:9000", "eu-west-1", "bucket", "a/b/", 1 << 20);
+  private static final ImageId IMAGE = new ImageId(new ChunkId(Long.MAX_VALUE), 7);
+  private static final Position END = new Position(9, 1_000, new Digest(-1));
+  private static final ImageLocation LOCATION = new ImageLocation(TIER, IMAGE, END, 2_000);
+  private static final FileProperties.Policy POLICY =
+      new FileProperties.Policy("archive", 86_400_000);
+
+  private SampleTierMessages() {}
+
+  static List<ChunkRequest> tasks() {
+    return List.of(
+        new ChunkRequest.ProbeTier(TIER),
+        new ChunkRequest.ListImages(TIER, IMAGE.name(), 500),
+        new ChunkRequest.UploadImage(TIER, IMAGE, END),
+        new ChunkRequest.VerifyImage(LOCATION),
+        new ChunkRequest.RecallImage(LOCATION),
+        new ChunkRequest.DeleteImages(TIER, List.of(IMAGE)));
+  }
+
+  static ChunkReply images() {
+    return new ChunkReply.Images(List.of(new ChunkReply.StoredImage(IMAGE, 2_000)), IMAGE.name());
+  }
+
+  static List<MasterRequest> requests() {
+    return List.of(
+        new TierChange.SetTier(ID, TIER),
+        new TierChange.RemoveTier(ID, "archive", true),
+        new FileChange.SetPolicy(ID, "/logs", POLICY),
+        new FileChange.SetPolicy(ID, "/logs", null),
+        new MasterRequest.LocateImage(IMAGE.chunk()),
+        new MasterRequest.ListTiers());
+  }
+
+  static List<MasterReply> replies() {
+    ChunkDescription cold =
+        new ChunkDescription(IMAGE.chunk(), new FileId(2), 0, 1 << 20, List.of(), null);
+    return List.of(
+        new MasterReply.Image(LOCATION),
+        new MasterReply.Properties(
+            SampleFileMessages.TRIMMED,
+            new FileProperties(List.of(), null, "", null, null, null, POLICY, "/logs")),
+        MasterReply.Tiers.NONE,
+        new MasterReply.Tiers(
+            List.of(new TierStatus(TIER, 1, 2, 3, 4, 5, "an upload timed out")), 6),
+        new MasterReply.Chunk(new ChunkInfo(cold, END, null, "archive")),
+        new MasterReply.HeartbeatAnswer(
+            new Generation(1), null, true, 1, List.of(), IMAGE.chunk(), false, true));
+  }
+}

@@ -1,0 +1,172 @@
+package io.oncefs.ops.cli.tier;
+
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Grid;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.SizeOptions;
+import io.oncefs.ops.cli.config.Quantities;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.TierChange;
+import io.oncefs.protocol.TierStatus;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tier}: manages the buckets to which sealed chunks can move. */
+@Command(
+    name = "tier",
+    mixinStandardHelpOptions = true,
+    description = "Manages tiers: the S3-compatible buckets to which cold chunks move.")
+public final class TierCommand {
+  private static final Pattern URL = Pattern.compile("s3://([^/]+)/?(.*)");
+
+  @Command(
+      name = "set",
+      mixinStandardHelpOptions = true,
+      description =
+          "Defines a tier, or replaces all its settings. Every live chunkserver first tries the"
+              + " bucket, with the keys in the section [NAME] of its file"
+              + " oncefs.chunkserver.tier-credentials. Take a metadata backup afterwards, because a"
+              + " restore needs the definition.",
+      footer = "oncefs tier set archive s3://logs/oncefs --endpoint https://s3.example.com")
+  int set(
+      @Mixin ClusterOptions cluster,
+      @Parameters(index = "0", paramLabel = "NAME", description = "The name that policies use.")
+          String name,
+      @Parameters(
+              index = "1",
+              paramLabel = "URL",
+              description = "s3://BUCKET or s3://BUCKET/PREFIX. The bucket must exist.")
+          String url,
+      @Option(
+              names = "--endpoint",
+              paramLabel = "URL",
+              defaultValue = "",
+              description = "The object store, such as https://HOST:PORT. Default: Amazon S3.")
+          String endpoint,
+      @Option(
+              names = "--region",
+              paramLabel = "REGION",
+              defaultValue = "us-east-1",
+              description = "The bucket's region. Default: ${DEFAULT-VALUE}.")
+          String region,
+      @Option(
+              names = "--min-size",
+              paramLabel = "SIZE",
+              defaultValue = "1M",
+              converter = Quantities.Bytes.class,
+              description = "Smaller chunks stay replicated. Default: ${DEFAULT-VALUE}.")
+          long minBytes)
+      throws CommandFailure, InterruptedException {
+    Matcher parts = URL.matcher(url);
+    if (!parts.matches()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "a tier's URL has the form s3://BUCKET or s3://BUCKET/PREFIX; give the host with"
+              + " --endpoint");
+    }
+    String prefix =
+        parts.group(2).isEmpty() || parts.group(2).endsWith("/")
+            ? parts.group(2)
+            : parts.group(2) + "/";
+    Tier tier =
+        new Tier(name, endpoint.replaceFirst("/$", ""), region, parts.group(1), prefix, minBytes);
+    String problem = tier.problem();
+    if (problem != null) {
+      throw new CommandFailure(ExitCode.USAGE, problem);
+    }
+    change(cluster, request -> new TierChange.SetTier(request, tier));
+    return ExitCode.OK.number();
+  }
+
+  @Command(
+      name = "ls",
+      description =
+          "Lists the tiers with what they hold, the bytes that wait to move into or out of them,"
+              + " and any error.")
+  int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options, @Mixin SizeOptions sizes)
+      throws CommandFailure, InterruptedException {
+    Grid grid =
+        Grid.of(
+            "name",
+            "url",
+            "endpoint",
+            "region",
+            "minSize",
+            "chunks",
+            "bytes",
+            "backlog",
+            "damaged",
+            "toDelete",
+            "error");
+    try (ChunkInspector masters = cluster.inspector()) {
+      for (TierStatus each : masters.tiers().tiers()) {
+        Tier tier = each.tier();
+        grid.row(
+            tier.name(),
+            tier.url(),
+            tier.endpoint().isEmpty() ? null : tier.endpoint(),
+            tier.region(),
+            sizes.cell(tier.minChunkBytes(), options),
+            each.chunks(),
+            sizes.cell(each.bytes(), options),
+            sizes.cell(each.backlogBytes(), options),
+            each.damaged(),
+            each.toDelete(),
+            each.error().isEmpty() ? null : each.error());
+      }
+    } catch (ChunkInspector.Failed failed) {
+      throw explain(failed);
+    }
+    options.output().print(grid);
+    return ExitCode.OK.number();
+  }
+
+  @Command(
+      name = "rm",
+      mixinStandardHelpOptions = true,
+      description = "Removes a tier that holds no chunk, and that no policy names.")
+  int remove(
+      @Mixin ClusterOptions cluster,
+      @Parameters(index = "0", paramLabel = "NAME", description = "The tier.") String name,
+      @Option(
+              names = "--abandon",
+              description = "Leave the objects that wait to be deleted in the bucket.")
+          boolean abandon)
+      throws CommandFailure, InterruptedException {
+    change(cluster, request -> new TierChange.RemoveTier(request, name, abandon));
+    return ExitCode.OK.number();
+  }
+
+  private static void change(
+      ClusterOptions cluster, Function<RequestId, MasterRequest.Change> change)
+      throws CommandFailure, InterruptedException {
+    try (ChunkInspector masters = cluster.inspector()) {
+      masters.changeTier(change);
+    } catch (ChunkInspector.Failed failed) {
+      throw explain(failed);
+    }
+  }
+
+  private static CommandFailure explain(ChunkInspector.Failed failed) {
+    String message = failed.failure().message();
+    return switch (failed.failure().kind()) {
+      case UPGRADE_REQUIRED ->
+          new CommandFailure(ExitCode.EXISTS, message, "oncefs version --servers", failed);
+      case PERMISSION_DENIED ->
+          new CommandFailure(ExitCode.DENIED, message, "oncefs whoami", failed);
+      case UNAVAILABLE, OUTCOME_UNKNOWN ->
+          new CommandFailure(ExitCode.UNAVAILABLE, message, "oncefs cluster health", failed);
+      default -> new CommandFailure(ExitCode.USAGE, message, null, failed);
+    };
+  }
+}

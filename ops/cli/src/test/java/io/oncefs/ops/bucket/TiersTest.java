@@ -1,0 +1,199 @@
+package io.oncefs.ops.bucket;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.oncefs.client.AppendResult;
+import io.oncefs.client.Appender;
+import io.oncefs.client.Corrupt;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.StoragePolicy;
+import io.oncefs.client.StoragePolicyInfo;
+import io.oncefs.ops.cli.CommandResult;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.http.MasterPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows a log into a tier and back with the commands, on a cluster in this process. */
+@Tag("long")
+class TiersTest {
+  private static final int RECORD_BYTES = 100_000;
+  private static final int RECORDS = 30;
+
+  @AutoClose private final FakeS3 store = new FakeS3();
+  @TempDir private Path directory;
+  private LocalCluster cluster;
+
+  private CommandResult exits(int exit, String line) {
+    CommandResult result =
+        CommandResult.run((line + " --masters " + cluster.masters()).split(" ", -1));
+    assertEquals(exit, result.exit(), line + ": " + result);
+    return result;
+  }
+
+  private JsonNode tier() throws IOException {
+    return exits(0, "tier ls -o json").json().get(0);
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(300)).until(condition);
+  }
+
+  private void untilHealthNames(String problem) {
+    until(
+        () ->
+            CommandResult.run("cluster", "health", "--masters", cluster.masters())
+                .out()
+                .contains(problem));
+  }
+
+  private static byte[] record(int number) {
+    byte[] bytes = new byte[RECORD_BYTES];
+    new SplittableRandom(number).nextBytes(bytes);
+    return bytes;
+  }
+
+  private static void assertRecords(OnceFs fs, String path, int count) throws IOException {
+    try (InputStream in = fs.open(path)) {
+      for (int i = 1; i <= count; i++) {
+        assertArrayEquals(record(i), in.readNBytes(RECORD_BYTES), "record " + i);
+      }
+      assertEquals(-1, in.read());
+    }
+  }
+
+  private static boolean isIn(String tier, OnceFs fs, String path) throws IOException {
+    return fs.locations(path, 0, Long.MAX_VALUE).stream()
+        .allMatch(each -> each.tier().equals(tier));
+  }
+
+  @Test
+  void aLogGoesColdAndComesBack() throws Exception {
+    Path credentials = directory.resolve("credentials");
+    Map<String, String> settings =
+        Map.of(
+            "oncefs.chunkserver.tier-credentials",
+            credentials.toString(),
+            "oncefs.master.defaults.chunk-size",
+            "1 MiB");
+    try (LocalCluster started =
+            LocalCluster.start(new DeploymentHome(directory.resolve("home")), 1, 3, settings);
+        OnceFs fs = OnceFs.connect(started.masters())) {
+      cluster = started;
+      defineTier(credentials);
+      fs.create("/logs/app");
+      try (Appender writer = fs.appender("/logs/app").writer("ingest").open()) {
+        for (int i = 1; i <= RECORDS; i++) {
+          writer.append(i, record(i));
+        }
+      }
+      goColdAfterAnOutage(fs);
+      reportDamage(fs);
+      useColdFile(fs);
+      comeBack(fs);
+    }
+  }
+
+  private void defineTier(Path credentials) throws IOException {
+    String set = "tier set archive s3://cold/once --min-size 1K --endpoint " + store.endpoint();
+    assertTrue(exits(2, set).err().contains(credentials + " does not exist"));
+    Files.writeString(credentials, FakeS3.credentials("archive", "wrong"));
+    assertTrue(exits(2, set).err().contains("the credentials are wrong"));
+    Files.writeString(credentials, FakeS3.credentials("archive", FakeS3.KEY_ID));
+    assertTrue(
+        exits(2, set.replace("//cold", "//other")).err().contains("the bucket does not exist"));
+    assertFalse(exits(2, set.replace("http://", "http://me:hunter2@")).err().contains("hunter2"));
+    assertTrue(
+        exits(2, "policy set / --tier archive --after 0s").err().contains("no tier named archive"));
+    exits(0, set);
+  }
+
+  private void goColdAfterAnOutage(OnceFs fs) throws IOException {
+    store.mode = FakeS3.Mode.FULL;
+    exits(0, "policy set /logs --tier archive --after 0s");
+    assertEquals(
+        new StoragePolicyInfo(new StoragePolicy("archive", Duration.ZERO), "/logs"),
+        fs.storagePolicy("/logs/app").orElseThrow());
+    untilHealthNames("tier archive (s3://cold/once/) fails: an upload got HTTP 507 StorageFull");
+    assertTrue(tier().get("backlog").asLong() > 0);
+    store.mode = FakeS3.Mode.WORKING;
+    until(() -> isIn("archive", fs, "/logs/app") && tier().get("error").isNull());
+    long bytes = (long) RECORDS * RECORD_BYTES;
+    assertEquals(bytes, exits(0, "stat /logs/app -o json").json().get("tierBytes").asLong());
+    assertEquals(bytes, exits(0, "du --tiers /logs -o json").json().get(0).get("bytes").asLong());
+    assertEquals(
+        "archive", exits(0, "chunk ls /logs/app -o json").json().get(0).get("tier").asText());
+    assertEquals(tier().get("bytes"), exits(0, "df -o json").json().get(0).get("tierBytes"));
+    try (InputStream page =
+        URI.create("http://" + MasterPorts.http(cluster.masters()) + "/v1/tiers")
+            .toURL()
+            .openStream()) {
+      assertEquals(tier().get("bytes"), new ObjectMapper().readTree(page).at("/tiers/0/bytes"));
+    }
+    assertTrue(exits(2, "tier rm archive").err().contains("policy of /logs"));
+  }
+
+  private void reportDamage(OnceFs fs) throws IOException {
+    byte[] object = store.objects.firstEntry().getValue();
+    object[77] ^= 1;
+    assertTrue(exits(10, "fsck /").out().contains("does not match its checksum"));
+    untilHealthNames("1 damaged or missing object");
+    // A server that has not dropped its replica yet still serves the right bytes.
+    until(
+        () -> {
+          try {
+            assertRecords(fs, "/logs/app", RECORDS);
+            return false;
+          } catch (Corrupt damaged) {
+            return true;
+          }
+        });
+    object[77] ^= 1;
+    exits(0, "fsck /");
+    until(() -> tier().get("damaged").asLong() == 0);
+  }
+
+  private void useColdFile(OnceFs fs) throws IOException {
+    assertRecords(fs, "/logs/app", RECORDS);
+    try (Appender writer = fs.appender("/logs/app").writer("ingest").open()) {
+      assertEquals(
+          new AppendResult(2L * RECORD_BYTES, RECORD_BYTES, 3, true), writer.append(3, record(3)));
+      store.mode = FakeS3.Mode.BROKEN;
+      assertEquals(
+          (long) RECORDS * RECORD_BYTES, writer.append(RECORDS + 1, record(RECORDS + 1)).offset());
+      store.mode = FakeS3.Mode.WORKING;
+    }
+    fs.createSnapshot("/logs", "/snapshot");
+    fs.truncate("/logs/app", 12L * RECORD_BYTES);
+    assertRecords(fs, "/snapshot/app", RECORDS + 1);
+    fs.deleteSnapshot("/snapshot");
+    until(() -> store.objects.size() == 2);
+    assertRecords(fs, "/logs/app", 12);
+  }
+
+  private void comeBack(OnceFs fs) throws IOException {
+    exits(0, "policy clear /logs");
+    until(() -> store.objects.isEmpty() && tier().get("toDelete").asLong() == 0);
+    assertTrue(isIn("replicated", fs, "/logs/app"));
+    exits(0, "tier rm archive --abandon");
+    assertRecords(fs, "/logs/app", 12);
+  }
+}

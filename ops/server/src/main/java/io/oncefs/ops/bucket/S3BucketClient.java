@@ -1,0 +1,279 @@
+package io.oncefs.ops.bucket;
+
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.RateLimiter;
+import io.oncefs.chunk.tier.BucketClient;
+import io.oncefs.chunk.tier.TierSettings;
+import io.oncefs.common.Printable;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.Tier;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+
+/** Reaches S3-compatible buckets. It loads the SDK only when a tier is first used. Thread-safe. */
+public final class S3BucketClient implements BucketClient, AutoCloseable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final int ATTEMPTS = 2;
+
+  /** An upload may be as slow as this, or as its share of the bandwidth limit. */
+  private static final long UPLOAD_BYTES_PER_SECOND_MIN = 512 << 10;
+
+  private static final int UPLOADS_SHARING_LIMIT = 16;
+
+  private final TierSettings settings;
+  private final Duration timeout;
+  private final RateLimiter limiter;
+  private final Map<List<String>, S3Client> clients = new HashMap<>();
+
+  public S3BucketClient(TierSettings settings) {
+    this(settings, Duration.ofSeconds(10));
+  }
+
+  /**
+   * @param timeout the limit of each attempt of a call. An upload gets more time for its bytes.
+   */
+  S3BucketClient(TierSettings settings, Duration timeout) {
+    this.settings = settings;
+    this.timeout = timeout;
+    this.limiter = RateLimiter.create((double) settings.bytesPerSecond());
+  }
+
+  @Override
+  public void put(Tier tier, String key, Content content) throws IOException {
+    long bytesPerSecond =
+        Math.max(
+            1,
+            Math.min(
+                UPLOAD_BYTES_PER_SECOND_MIN, settings.bytesPerSecond() / UPLOADS_SHARING_LIMIT));
+    AwsRequestOverrideConfiguration options =
+        options(tier, timeout.plusSeconds(content.length() / bytesPerSecond));
+    AtomicReference<@Nullable IOException> unreadable = new AtomicReference<>();
+    RequestBody body =
+        RequestBody.fromContentProvider(
+            () -> new ContentStream(content, limiter, unreadable::set),
+            content.length(),
+            "application/octet-stream");
+    try {
+      client(tier)
+          .putObject(
+              request ->
+                  request
+                      .bucket(tier.bucket())
+                      .key(tier.prefix() + key)
+                      .overrideConfiguration(options),
+              body);
+    } catch (SdkException
+        | UncheckedIOException
+        | IllegalStateException
+        | IllegalArgumentException failed) {
+      throw Objects.requireNonNullElseGet(unreadable.get(), () -> failure("an upload", failed));
+    }
+  }
+
+  @Override
+  public Slice get(Tier tier, String key, long offset, int length) throws IOException {
+    AwsRequestOverrideConfiguration options = options(tier, timeout);
+    String range = "bytes=" + offset + "-" + (offset + length - 1);
+    try {
+      return client(tier)
+          .getObject(
+              request ->
+                  request
+                      .bucket(tier.bucket())
+                      .key(tier.prefix() + key)
+                      .range(range)
+                      .overrideConfiguration(options),
+              (response, body) -> readRange(response, body, length));
+    } catch (AwsServiceException refused) {
+      // A missing bucket, or a proxy's page, says nothing about the object.
+      if (errorCode(refused).equals("NoSuchKey") || refused.statusCode() == 416) {
+        return Slice.EMPTY;
+      }
+      throw failure("a download", refused);
+    } catch (SdkException | UncheckedIOException | IllegalArgumentException failed) {
+      throw failure("a download", failed);
+    }
+  }
+
+  private static Slice readRange(GetObjectResponse response, InputStream body, int length)
+      throws IOException {
+    long announced = Objects.requireNonNullElse(response.contentLength(), (long) length);
+    if (announced > length) {
+      throw new IOException("the store ignores the range");
+    }
+    byte[] bytes = new byte[(int) announced];
+    if (body.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+      throw new IOException("the response ended early");
+    }
+    return Slice.of(bytes);
+  }
+
+  @Override
+  public List<Entry> list(Tier tier, String prefix, String startAfter, int max) throws IOException {
+    AwsRequestOverrideConfiguration options = options(tier, timeout);
+    try {
+      // A store may return an empty page that is not the last one.
+      for (ListObjectsV2Response page :
+          client(tier)
+              .listObjectsV2Paginator(
+                  request ->
+                      request
+                          .bucket(tier.bucket())
+                          .prefix(tier.prefix() + prefix)
+                          .maxKeys(max)
+                          .overrideConfiguration(options)
+                          .startAfter(startAfter.isEmpty() ? null : tier.prefix() + startAfter))) {
+        List<Entry> entries =
+            page.contents().stream()
+                .filter(each -> each.key() != null && each.key().startsWith(tier.prefix() + prefix))
+                .limit(max)
+                .map(
+                    each ->
+                        new Entry(
+                            each.key().substring(tier.prefix().length()),
+                            Objects.requireNonNullElse(each.size(), 0L)))
+                .toList();
+        if (!entries.isEmpty()) {
+          return entries;
+        }
+      }
+      return List.of();
+    } catch (SdkException | UncheckedIOException | IllegalArgumentException failed) {
+      throw failure("a listing", failed);
+    }
+  }
+
+  @Override
+  public void delete(Tier tier, String key) throws IOException {
+    AwsRequestOverrideConfiguration options = options(tier, timeout);
+    try {
+      client(tier)
+          .deleteObject(
+              request ->
+                  request
+                      .bucket(tier.bucket())
+                      .key(tier.prefix() + key)
+                      .overrideConfiguration(options));
+    } catch (SdkException | UncheckedIOException | IllegalArgumentException failed) {
+      if (!(failed instanceof AwsServiceException refused
+          && errorCode(refused).equals("NoSuchKey"))) {
+        throw failure("a deletion", failed);
+      }
+    }
+  }
+
+  @Override
+  public void throttle(int bytes) {
+    limiter.acquire(bytes);
+  }
+
+  private AwsRequestOverrideConfiguration options(Tier tier, Duration attempt) throws IOException {
+    return AwsRequestOverrideConfiguration.builder()
+        .credentialsProvider(
+            StaticCredentialsProvider.create(
+                CredentialsFile.read(settings.credentialsFile(), tier.name())))
+        .apiCallAttemptTimeout(attempt)
+        .build();
+  }
+
+  private synchronized S3Client client(Tier tier) {
+    return clients.computeIfAbsent(List.of(tier.endpoint(), tier.region()), key -> newClient(tier));
+  }
+
+  /** Creates a client that reads no profile and asks no metadata service. */
+  private S3Client newClient(Tier tier) {
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .region(Region.of(tier.region()))
+            .defaultsMode(DefaultsMode.STANDARD)
+            .credentialsProvider(AnonymousCredentialsProvider.create())
+            .httpClientBuilder(
+                UrlConnectionHttpClient.builder()
+                    .connectionTimeout(CONNECT_TIMEOUT)
+                    .socketTimeout(timeout.multipliedBy(3)))
+            // Other stores reject the checksums that the SDK sends by default. An image has its
+            // own.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .overrideConfiguration(
+                client ->
+                    client
+                        .defaultProfileFile(ProfileFile.aggregator().build())
+                        .retryStrategy(
+                            AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(ATTEMPTS)
+                                .circuitBreakerEnabled(false)
+                                .build()));
+    return (tier.endpoint().isEmpty()
+            ? builder
+            : builder.endpointOverride(URI.create(tier.endpoint())).forcePathStyle(true))
+        .build();
+  }
+
+  private static String errorCode(AwsServiceException refused) {
+    String code = refused.awsErrorDetails() == null ? null : refused.awsErrorDetails().errorCode();
+    return code != null && code.matches("[\\w.]{1,64}") ? code : "";
+  }
+
+  /** Leaves out the store's own message, which may repeat the request's credentials. */
+  private static IOException failure(String call, RuntimeException cause) {
+    if (cause instanceof AwsServiceException refused) {
+      String code = errorCode(refused);
+      String meaning =
+          switch (code) {
+            case "NoSuchBucket" -> ": the bucket does not exist";
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
+                ": the credentials are wrong";
+            case "AccessDenied" -> ": the credentials do not permit it";
+            case "PermanentRedirect", "AuthorizationHeaderMalformed" -> ": the region may be wrong";
+            default -> "";
+          };
+      return new IOException(
+          call + " got HTTP " + (refused.statusCode() + " " + code).strip() + meaning);
+    } else if (cause instanceof ApiCallAttemptTimeoutException
+        || cause instanceof ApiCallTimeoutException) {
+      return new IOException(call + " timed out");
+    }
+    Throwable root = Throwables.getRootCause(cause);
+    String reason =
+        root instanceof UnknownHostException
+            ? "unknown host " + root.getMessage()
+            : Objects.requireNonNullElse(root.getMessage(), root.toString());
+    return new IOException(call + " failed: " + Printable.of(reason));
+  }
+
+  @Override
+  public synchronized void close() {
+    clients.values().forEach(S3Client::close);
+    clients.clear();
+  }
+}

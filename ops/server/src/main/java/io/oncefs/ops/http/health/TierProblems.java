@@ -1,0 +1,39 @@
+package io.oncefs.ops.http.health;
+
+import io.oncefs.ops.text.Counted;
+import io.oncefs.protocol.TierStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports tiers whose buckets fail, and images that are damaged or missing. */
+final class TierProblems {
+  private TierProblems() {}
+
+  static List<Problem> of(List<TierStatus> tiers) {
+    List<Problem> problems = new ArrayList<>();
+    for (TierStatus each : tiers) {
+      String tier = "tier " + each.tier().name() + " (" + each.tier().url() + ")";
+      if (!each.error().isEmpty()) {
+        problems.add(
+            new Problem(
+                "TIER_FAILING",
+                1,
+                Problem.DEGRADED,
+                tier + " fails: " + each.error(),
+                "check the object store, and the chunkservers' credentials for it; appends and"
+                    + " reads of replicated chunks continue"));
+      }
+      if (each.damaged() > 0) {
+        problems.add(
+            new Problem(
+                "TIER_DAMAGED",
+                each.damaged(),
+                Problem.UNHEALTHY,
+                tier + " has " + Counted.of(each.damaged(), "damaged or missing object"),
+                "find the files and objects with oncefs fsck /; then restore the objects in the"
+                    + " bucket, or delete the files"));
+      }
+    }
+    return problems;
+  }
+}

@@ -1,0 +1,161 @@
+package io.oncefs.ops.sim.cluster;
+
+import io.oncefs.chunk.tier.BucketClient;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.Tier;
+import io.oncefs.runtime.sim.SimScheduler;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * An object store that all simulated chunkservers share. Each fault hits a call with some
+ * probability.
+ */
+public final class SimBucket implements BucketClient {
+  private static final long LATE_NANOS_MAX = 8_000_000_000L;
+
+  /** The ways in which a call can go wrong. */
+  public enum BucketFault {
+    /** The call fails without an effect. */
+    DOWN,
+    /** Only puts fail. */
+    FULL,
+    /** A put or a delete fails, and takes effect later. */
+    LATE,
+    /** A put succeeds, but stores a flipped bit, a part of the object, or nothing. */
+    BAD_WRITE,
+    /** A get returns a flipped bit, or nothing. */
+    BAD_READ
+  }
+
+  private final SimScheduler scheduler;
+  private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+  private Set<BucketFault> faults = Set.of();
+  private double probability;
+  private int late;
+  private boolean readBadly;
+
+  SimBucket(SimScheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** Replaces the current faults. */
+  public void setFaults(Set<BucketFault> kinds, double chance) {
+    faults = kinds;
+    probability = chance;
+  }
+
+  /** Returns the keys of all objects, with the prefix of their tier. */
+  public Set<String> keys() {
+    return Collections.unmodifiableSet(objects.keySet());
+  }
+
+  /** Whether a call that has failed has yet to take effect. */
+  public boolean hasLateCalls() {
+    return late > 0;
+  }
+
+  /** Whether a get has returned wrong bytes, which excuses a read that fails as corrupt. */
+  public boolean hasReadBadly() {
+    return readBadly;
+  }
+
+  /** Returns the key of an image. */
+  public static String keyOf(ImageLocation image) {
+    return image.tier().prefix() + SimCluster.ID + "/" + image.id().name();
+  }
+
+  private boolean hits(BucketFault fault) {
+    return faults.contains(fault) && scheduler.random().nextDouble() < probability;
+  }
+
+  private void failIf(BucketFault fault) throws IOException {
+    if (hits(fault)) {
+      throw new IOException("the bucket is " + fault);
+    }
+  }
+
+  private void change(Runnable effect) throws IOException {
+    failIf(BucketFault.DOWN);
+    if (hits(BucketFault.LATE)) {
+      late++;
+      scheduler.after(
+          1 + scheduler.random().nextLong(LATE_NANOS_MAX),
+          () -> {
+            late--;
+            effect.run();
+          });
+      throw new IOException("the call timed out");
+    }
+    effect.run();
+  }
+
+  private byte[] withFlippedBit(byte[] bytes) {
+    bytes[scheduler.random().nextInt(bytes.length)] ^= (byte) (1 << scheduler.random().nextInt(8));
+    return bytes;
+  }
+
+  @Override
+  public void put(Tier tier, String key, Content content) throws IOException {
+    failIf(BucketFault.FULL);
+    byte[] bytes = new byte[(int) content.length()];
+    for (int at = 0; at < bytes.length; ) {
+      Slice piece = content.read(at);
+      piece.copyTo(bytes, at);
+      at += piece.length();
+    }
+    switch (hits(BucketFault.BAD_WRITE) ? scheduler.random().nextInt(3) : -1) {
+      case 0 -> change(() -> objects.put(tier.prefix() + key, withFlippedBit(bytes)));
+      case 1 ->
+          change(() -> objects.put(tier.prefix() + key, Arrays.copyOf(bytes, bytes.length / 2)));
+      case 2 -> change(() -> {});
+      default -> change(() -> objects.put(tier.prefix() + key, bytes));
+    }
+  }
+
+  @Override
+  public Slice get(Tier tier, String key, long offset, int length) throws IOException {
+    failIf(BucketFault.DOWN);
+    byte[] object = objects.get(tier.prefix() + key);
+    if (object == null || offset >= object.length) {
+      return Slice.EMPTY;
+    }
+    byte[] range =
+        Arrays.copyOfRange(object, (int) offset, (int) Math.min(object.length, offset + length));
+    if (hits(BucketFault.BAD_READ)) {
+      readBadly = true;
+      return scheduler.random().nextInt(4) == 0 ? Slice.EMPTY : Slice.of(withFlippedBit(range));
+    }
+    return Slice.of(range);
+  }
+
+  /** Returns short pages, as a real store may. */
+  @Override
+  public List<Entry> list(Tier tier, String prefix, String startAfter, int max) throws IOException {
+    failIf(BucketFault.DOWN);
+    return objects
+        .tailMap(tier.prefix() + (startAfter.isEmpty() ? prefix : startAfter), startAfter.isEmpty())
+        .entrySet()
+        .stream()
+        .takeWhile(each -> each.getKey().startsWith(tier.prefix() + prefix))
+        .limit(Math.min(max, 4 + scheduler.random().nextInt(20)))
+        .map(
+            each ->
+                new Entry(each.getKey().substring(tier.prefix().length()), each.getValue().length))
+        .toList();
+  }
+
+  @Override
+  public void delete(Tier tier, String key) throws IOException {
+    change(() -> objects.remove(tier.prefix() + key));
+  }
+
+  @Override
+  public void throttle(int bytes) {}
+}

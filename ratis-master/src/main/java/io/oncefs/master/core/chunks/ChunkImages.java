@@ -1,0 +1,193 @@
+package io.oncefs.master.core.chunks;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.core.tiers.TierTables;
+import io.oncefs.master.core.tiers.TierTables.ObjectKey;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.ImageRow;
+import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.TierRow;
+import io.oncefs.master.tables.Table;
+import io.oncefs.protocol.ImageId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the steps that move a sealed chunk into a tier and back.
+ *
+ * <pre>
+ *            BEGIN            RELEASE, after a check           DROP, after a check of the replicas
+ *  (nothing) -----> upload -------------------------> image -----------------------------------> garbage
+ *                     |                                                                             ^ |
+ *                     +------------------- BEGIN, CANCEL, or the chunk is freed --------------------+ | DELETED
+ *                                                                                                     v
+ * </pre>
+ *
+ * <p>Replicas are released only in favour of an image, and an image only in favour of replicas or
+ * another image.
+ */
+public final class ChunkImages {
+  private final ChunkRows chunks;
+  private final ReplicaCommands replicaCommands;
+  private final Counters counters;
+  private final Table<String, TierRow> tiers;
+  private final Table<ChunkId, ImageRow> images;
+  private final Table<ChunkId, ImageRow> uploads;
+  private final Table<ObjectKey, Present> garbage;
+  private final TierIndex index;
+  private final ChunkIndex chunkIndex;
+
+  public ChunkImages(TableSource tables, ChunkRows chunks, ReplicaCommands replicaCommands) {
+    this.chunks = chunks;
+    this.replicaCommands = replicaCommands;
+    this.counters = new Counters(tables);
+    this.tiers = tables.table(TierTables.TIERS);
+    this.images = tables.table(TierTables.IMAGES);
+    this.uploads = tables.table(TierTables.UPLOADS);
+    this.garbage = tables.table(TierTables.GARBAGE);
+    this.index = new TierIndex(tables::table);
+    this.chunkIndex = new ChunkIndex(tables::table);
+  }
+
+  public Result apply(Command.ChangeImages command) {
+    int applied = 0;
+    for (ImageStep each : command.steps()) {
+      applied += index.tier(each.tier()) != null && apply(each) ? 1 : 0;
+    }
+    return new Result.Cleared(applied);
+  }
+
+  private boolean apply(ImageStep step) {
+    ChunkRow row = chunks.get(step.id().chunk());
+    ObjectKey object = new ObjectKey(step.tier(), step.id());
+    if (step.kind() == ImageStep.Kind.DELETED) {
+      garbage.delete(object);
+      return true;
+    } else if (step.kind() == ImageStep.Kind.ORPHAN) {
+      boolean orphan = index.fateOf(step.tier(), step.id(), row) == TierIndex.Fate.DELETE;
+      if (orphan) {
+        garbage.put(object, Present.HERE);
+      }
+      return orphan;
+    }
+    return row != null && !row.isOpen() && !row.isRemoved() && apply(step, row);
+  }
+
+  private boolean apply(ImageStep step, ChunkRow row) {
+    ImageRow stated =
+        new ImageRow(
+            step.tier(), step.id().attempt(), step.bytes(), step.kind() == ImageStep.Kind.DAMAGED);
+    boolean isUpload = names(uploads.get(row.id()), step);
+    boolean isImage = names(images.get(row.id()), step);
+    boolean possible =
+        switch (step.kind()) {
+          case BEGIN -> true;
+          case CANCEL -> isUpload;
+          case RELEASE ->
+              (isUpload || isImage)
+                  && !index.isRestored(stated.attempt())
+                  && !chunkIndex.holdsWriterTable(row);
+          case DROP ->
+              isImage
+                  && !step.verified().isEmpty()
+                  && step.verified().stream().allMatch(row::isValid);
+          case ADOPT -> index.fateOf(step.tier(), step.id(), row) == TierIndex.Fate.ADOPT;
+          case DAMAGED, INTACT -> isImage;
+          case ORPHAN, DELETED -> false;
+        };
+    if (!possible) {
+      return false;
+    }
+    switch (step.kind()) {
+      case BEGIN -> {
+        abandonUpload(row.id());
+        uploads.put(
+            row.id(),
+            new ImageRow(step.tier(), counters.getAndIncrement(Counter.NEXT_ORDER), 0, false));
+      }
+      case CANCEL -> abandonUpload(row.id());
+      case RELEASE -> {
+        if (isUpload) {
+          uploads.delete(row.id());
+          discard(row.id(), setImage(row.id(), stated));
+        }
+        release(row);
+      }
+      case DROP -> discard(row.id(), setImage(row.id(), null));
+      default -> setImage(row.id(), stated);
+    }
+    return true;
+  }
+
+  private static boolean names(@Nullable ImageRow row, ImageStep step) {
+    return row != null && row.attempt() == step.id().attempt() && row.tier().equals(step.tier());
+  }
+
+  private void release(ChunkRow row) {
+    ChunkRow remaining = row;
+    for (Replica each : row.replicas()) {
+      replicaCommands.drop(new ReplicaKey(each.store(), row.id().value()));
+      remaining = remaining.without(each.store());
+    }
+    chunks.put(remaining);
+  }
+
+  /** An upload from before a restore may have succeeded, so the sweep decides about its object. */
+  private void abandonUpload(ChunkId chunk) {
+    ImageRow upload = uploads.get(chunk);
+    if (upload != null) {
+      uploads.delete(chunk);
+      discard(chunk, index.isRestored(upload.attempt()) ? null : upload);
+    }
+  }
+
+  /** Replaces or removes the image of a chunk, and returns the previous one. */
+  private @Nullable ImageRow setImage(ChunkId chunk, @Nullable ImageRow image) {
+    ImageRow previous = images.get(chunk);
+    if (previous != null) {
+      images.delete(chunk);
+      tiers.put(previous.tier(), index.existing(previous.tier()).plus(-1, previous));
+    }
+    if (image != null) {
+      images.put(chunk, image);
+      tiers.put(image.tier(), index.existing(image.tier()).plus(1, image));
+    }
+    return previous;
+  }
+
+  private void discard(ChunkId chunk, @Nullable ImageRow object) {
+    if (object != null) {
+      garbage.put(new ObjectKey(object.tier(), new ImageId(chunk, object.attempt())), Present.HERE);
+    }
+  }
+
+  /** Orders the objects of a freed chunk deleted. */
+  void free(ChunkId chunk) {
+    if (index.hasTiers()) {
+      abandonUpload(chunk);
+      discard(chunk, setImage(chunk, null));
+    }
+  }
+
+  /**
+   * Marks all earlier uploads as restored, and cancels the deletion of objects whose chunks exist.
+   * Masters that were restored from another backup may have adopted such an object.
+   */
+  public void afterRestore() {
+    counters.raise(Counter.RESTORED_ATTEMPTS_TO, counters.get(Counter.NEXT_ORDER));
+    for (ObjectKey each : Scans.keys(garbage.scan(null, null), Integer.MAX_VALUE)) {
+      if (chunks.get(each.id().chunk()) != null) {
+        garbage.delete(each);
+      }
+    }
+  }
+}

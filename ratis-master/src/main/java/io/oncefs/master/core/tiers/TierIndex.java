@@ -1,0 +1,131 @@
+package io.oncefs.master.core.tiers;
+
+import io.oncefs.common.Checks;
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.tiers.TierTables.ObjectKey;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ImageRow;
+import io.oncefs.master.model.TierRow;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.Tier;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Provides read-only queries of tiers and images. */
+public final class TierIndex {
+  private final RowSource source;
+
+  public TierIndex(RowSource source) {
+    this.source = source;
+  }
+
+  public boolean hasTiers() {
+    return Counters.read(source, Counter.TIERS) > 0;
+  }
+
+  public @Nullable TierRow tier(String name) {
+    return source.rows(TierTables.TIERS).get(name);
+  }
+
+  /** Returns a tier that must exist, because another row refers to it. */
+  public TierRow existing(String name) {
+    TierRow row = tier(name);
+    Checks.invariant(row != null, "no row for tier %s, which another row refers to", name);
+    return row;
+  }
+
+  /** Returns the tiers by name. */
+  public List<TierRow> tiers() {
+    return hasTiers()
+        ? Scans.values(source.rows(TierTables.TIERS).scan(null, null), Tier.COUNT_MAX)
+        : List.of();
+  }
+
+  public @Nullable ImageRow image(ChunkId chunk) {
+    return hasTiers() ? source.rows(TierTables.IMAGES).get(chunk) : null;
+  }
+
+  public @Nullable ImageRow upload(ChunkId chunk) {
+    return hasTiers() ? source.rows(TierTables.UPLOADS).get(chunk) : null;
+  }
+
+  /** Whether the chunk has an image that is not known to be damaged. */
+  public boolean hasIntactImage(ChunkId chunk) {
+    ImageRow image = image(chunk);
+    return image != null && !image.damaged();
+  }
+
+  /** Returns the location of a chunk's image, or null if it has none. */
+  public @Nullable ImageLocation locate(ChunkRow chunk) {
+    ImageRow image = image(chunk.id());
+    ChunkRow.Decision decision = chunk.decision();
+    return image == null || decision == null
+        ? null
+        : new ImageLocation(
+            existing(image.tier()).tier(),
+            new ImageId(chunk.id(), image.attempt()),
+            decision.at(),
+            image.bytes());
+  }
+
+  /**
+   * Whether an upload was numbered before a metadata restore. The lost masters may have made its
+   * object the only copy of the chunk, or may have ordered it deleted. So it is neither an orphan,
+   * nor a reason to release replicas.
+   */
+  public boolean isRestored(long attempt) {
+    return attempt < Counters.read(source, Counter.RESTORED_ATTEMPTS_TO);
+  }
+
+  /** Returns the first objects of a tier that must be deleted. */
+  public List<ImageId> garbage(String tier, int max) {
+    ObjectKey first = new ObjectKey(tier, new ImageId(new ChunkId(1), 0));
+    ObjectKey end = new ObjectKey(tier, new ImageId(new ChunkId(Long.MAX_VALUE), Long.MAX_VALUE));
+    return Scans.keys(source.rows(TierTables.GARBAGE).scan(first, end), max).stream()
+        .map(ObjectKey::id)
+        .toList();
+  }
+
+  /** What to do with an object that a listing has found. */
+  public enum Fate {
+    KEEP,
+    DELETE,
+    /** It is from before a metadata restore, and may be the only copy of its chunk. */
+    ADOPT
+  }
+
+  /**
+   * Decides about a listed object. The tier's name does not matter, because two tiers may share a
+   * bucket.
+   *
+   * @param chunk the row of the object's chunk, or null if there is none
+   */
+  public Fate fateOf(String tier, ImageId id, @Nullable ChunkRow chunk) {
+    long number = id.chunk().value();
+    if (number >= Counters.read(source, Counter.NEXT_CHUNK)
+        || id.attempt() >= Counters.read(source, Counter.NEXT_ORDER)
+        || source.rows(TierTables.GARBAGE).get(new ObjectKey(tier, id)) != null) {
+      return Fate.KEEP;
+    } else if (chunk == null) {
+      boolean ofLostMasters =
+          number >= Counters.read(source, Counter.SPARED_FROM)
+              && number < Counters.read(source, Counter.SPARED_TO);
+      return ofLostMasters && isRestored(id.attempt()) ? Fate.KEEP : Fate.DELETE;
+    }
+    ImageRow image = image(id.chunk());
+    ImageRow upload = upload(id.chunk());
+    if (image != null && image.attempt() == id.attempt()) {
+      return Fate.KEEP;
+    } else if (!isRestored(id.attempt())) {
+      return upload != null && upload.attempt() == id.attempt() ? Fate.KEEP : Fate.DELETE;
+    } else if (image == null || image.damaged() || image.attempt() < id.attempt()) {
+      return Fate.ADOPT;
+    }
+    return isRestored(image.attempt()) ? Fate.KEEP : Fate.DELETE;
+  }
+}

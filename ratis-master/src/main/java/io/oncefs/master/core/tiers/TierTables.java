@@ -1,0 +1,47 @@
+package io.oncefs.master.core.tiers;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.core.rows.Keys;
+import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.log.codec.TierCodecs;
+import io.oncefs.master.model.ImageRow;
+import io.oncefs.master.model.TierRow;
+import io.oncefs.master.tables.KeyCodecs;
+import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.ImageId;
+
+/** Defines the tables of tiers and images. */
+public final class TierTables {
+  public static final TableSpec<String, TierRow> TIERS =
+      new TableSpec<>("tiers", KeyCodecs.text(), TierCodecs.TIER);
+
+  /** The image of each sealed chunk that has one. Such a chunk needs no replica. */
+  public static final TableSpec<ChunkId, ImageRow> IMAGES =
+      new TableSpec<>("images", Keys.CHUNK, TierCodecs.IMAGE);
+
+  /** The upload that may become a chunk's image. No earlier upload of the chunk can. */
+  public static final TableSpec<ChunkId, ImageRow> UPLOADS =
+      new TableSpec<>("uploads", Keys.CHUNK, TierCodecs.IMAGE);
+
+  /** Objects that must be deleted. None of them can become an image again. */
+  public static final TableSpec<ObjectKey, Present> GARBAGE =
+      new TableSpec<>(
+          "image-garbage",
+          KeyCodecs.pair(
+              KeyCodecs.text(),
+              KeyCodecs.pair(
+                  Keys.CHUNK,
+                  KeyCodecs.unsignedLong(),
+                  ImageId::new,
+                  ImageId::chunk,
+                  ImageId::attempt),
+              ObjectKey::new,
+              ObjectKey::tier,
+              ObjectKey::id),
+          Keys.PRESENT);
+
+  private TierTables() {}
+
+  /** Identifies an object in a tier. */
+  public record ObjectKey(String tier, ImageId id) {}
+}

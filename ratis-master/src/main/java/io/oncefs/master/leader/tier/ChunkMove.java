@@ -1,0 +1,322 @@
+package io.oncefs.master.leader.tier;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Position;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.model.Candidate;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.CopyPlan;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.ImageRow;
+import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.ImageStep.Kind;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.TierRow;
+import io.oncefs.master.policy.StorageGoal;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.Refused;
+import io.oncefs.protocol.ChunkReply.Refused.Code;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ChunkRequest.UploadImage;
+import io.oncefs.protocol.ChunkRequest.VerifyImage;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.Tier;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one sealed chunk one step towards the place where it belongs. Each copy is checked by
+ * reading all of it before the other is given up. A step that fails just ends, and the next scan
+ * finds the chunk again.
+ */
+final class ChunkMove {
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkMove.class);
+  private static final long VERIFY_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+
+  /** A replica's check may be as slow as 4 MB/s. */
+  private static final long VERIFY_NANOS_PER_BYTE = 250;
+
+  private static final int RECALLS_PER_SERVER = 2;
+
+  private final TierContext context;
+  private final State state;
+  private final ChunkRow row;
+  private final Position sealedAt;
+  private final List<ServerRow> live;
+  private final List<ServerRow> holders;
+  private final Runnable done;
+
+  /**
+   * What the tables say about a sealed chunk.
+   *
+   * @param goal the tier where it belongs; null if it should be replicated
+   * @param reliable whether the image is intact, and was verified since the last metadata restore
+   */
+  record State(
+      ChunkRow row,
+      FileOptions options,
+      @Nullable Tier goal,
+      @Nullable ImageLocation image,
+      boolean damaged,
+      boolean reliable,
+      @Nullable ImageRow upload) {
+    /** Returns null if the chunk no longer exists. */
+    static @Nullable State of(RowSource rows, StorageGoal goals, ChunkId chunk) {
+      ChunkIndex chunks = new ChunkIndex(rows);
+      ChunkRow row = chunks.row(chunk);
+      FileRow owner = row == null ? null : chunks.owner(row);
+      if (row == null || owner == null) {
+        return null;
+      }
+      TierIndex tiers = new TierIndex(rows);
+      // Appends must never need the bucket.
+      TierRow goal = chunks.holdsWriterTable(row) ? null : tiers.tier(goals.of(row));
+      ImageLocation image = tiers.locate(row);
+      boolean damaged = image != null && !tiers.hasIntactImage(chunk);
+      return new State(
+          row,
+          owner.options(),
+          goal == null ? null : goal.tier(),
+          image,
+          damaged,
+          image != null && !damaged && !tiers.isRestored(image.id().attempt()),
+          tiers.upload(chunk));
+    }
+
+    /**
+     * Returns the tier that the chunk must move into or out of, or null if it is where it belongs.
+     */
+    @Nullable Tier pendingTier() {
+      if (image == null) {
+        return goal;
+      }
+      return image.tier().equals(goal) && row.replicas().isEmpty() ? null : image.tier();
+    }
+  }
+
+  ChunkMove(TierContext context, State state, Runnable done) {
+    this.context = context;
+    this.state = state;
+    this.row = state.row();
+    this.sealedAt = Objects.requireNonNull(row.decision()).at();
+    this.live = context.liveServers();
+    this.holders = live.stream().filter(each -> row.isValid(each.store())).toList();
+    this.done = done;
+  }
+
+  /**
+   * @param check whether the image must be checked, because it was reported or was damaged at its
+   *     last check
+   */
+  void start(boolean check) {
+    Tier goal = state.goal();
+    ImageLocation image = state.image();
+    ImageRow upload = state.upload();
+    if (check && image != null) {
+      verify(image, () -> logIf(state.damaged(), ImageStep.of(Kind.INTACT, image)));
+    } else if (upload != null && (goal == null || state.pendingTier() == null)) {
+      logIf(
+          true, ImageStep.of(Kind.CANCEL, upload.tier(), new ImageId(row.id(), upload.attempt())));
+    } else if (state.pendingTier() == null) {
+      done.run();
+    } else if (image != null && image.tier().equals(goal) && state.reliable()) {
+      verify(image, () -> logIf(true, ImageStep.of(Kind.RELEASE, image)));
+    } else if (holders.isEmpty()) {
+      recall();
+    } else if (goal != null) {
+      beginUpload(goal, holders.get(0));
+    } else if (image != null && holders.size() >= replicasNeeded()) {
+      verifyReplicas(image, 0);
+    } else {
+      done.run();
+    }
+  }
+
+  private void beginUpload(Tier tier, ServerRow source) {
+    if (!context.health(tier.name()).tryStart(UploadImage.class, context.nanos())) {
+      done.run();
+      return;
+    }
+    context.propose(
+        List.of(ImageStep.of(Kind.BEGIN, tier.name(), new ImageId(row.id(), 0))),
+        applied -> {
+          ImageRow upload = context.read(rows -> new TierIndex(rows).upload(row.id()));
+          if (applied && upload != null && upload.tier().equals(tier.name())) {
+            upload(
+                new UploadImage(tier, new ImageId(row.id(), upload.attempt()), sealedAt), source);
+          } else {
+            done.run();
+          }
+        });
+  }
+
+  private void upload(UploadImage task, ServerRow source) {
+    context.run(
+        source,
+        task,
+        reply -> {
+          if (reply instanceof ChunkReply.Images stored && stored.images().size() == 1) {
+            ImageLocation image =
+                new ImageLocation(task.tier(), task.id(), sealedAt, stored.images().get(0).bytes());
+            verifyUpload(image, source);
+          } else {
+            onReplicaFailed(source, reply);
+          }
+        });
+  }
+
+  /** Has another server read the object back, unless there is only one. */
+  private void verifyUpload(ImageLocation image, ServerRow source) {
+    ServerRow other =
+        live.stream()
+            .filter(each -> !each.chunkserver().equals(source.chunkserver()))
+            .findFirst()
+            .orElse(source);
+    context.call(
+        other,
+        new VerifyImage(image),
+        reply -> {
+          context.health(image.tier().name()).recordUpload(other, reply, context.nanos());
+          if (TierContext.isRefused(reply, Code.CORRUPT)) {
+            context.suspectReplica(source.store(), row.id());
+          }
+          logIf(reply instanceof ChunkReply.Done, ImageStep.of(Kind.RELEASE, image));
+        });
+  }
+
+  /** Checks the chunk's own image, and logs it if it has become damaged. */
+  private void verify(ImageLocation image, Runnable ifIntact) {
+    if (live.isEmpty()
+        || context.health(image.tier().name()).isFailing(ChunkRequest.ListImages.class)) {
+      done.run();
+      return;
+    }
+    context.call(
+        live.get(0),
+        new VerifyImage(image),
+        reply -> {
+          if (reply instanceof ChunkReply.Done) {
+            ifIntact.run();
+            return;
+          }
+          boolean news = !state.damaged() && TierContext.isRefused(reply, Code.CORRUPT);
+          if (news) {
+            LOG.error("{}", ((Refused) reply).message());
+          }
+          logIf(news, ImageStep.of(Kind.DAMAGED, image));
+        });
+  }
+
+  /**
+   * Orders the first replica, which is copied from the image. Re-replication then makes the others.
+   */
+  private void recall() {
+    ImageLocation image = state.image();
+    boolean copying = live.stream().anyMatch(each -> row.isReplica(each.store()));
+    ServerRow target =
+        live.stream()
+            .filter(
+                each -> context.acceptsReplica(each, sealedAt.length()) && hasRoomForOrder(each))
+            .findFirst()
+            .orElse(null);
+    if (image == null
+        || state.damaged()
+        || copying
+        || target == null
+        || context.health(image.tier().name()).isFailing(ChunkRequest.ListImages.class)) {
+      done.run();
+    } else {
+      CopyPlan plan = new CopyPlan(row.id(), new Candidate(target.store(), target.generation()));
+      context.propose(new Command.PlanCopies(List.of(plan)), applied -> done.run());
+    }
+  }
+
+  /** Leaves room for the copies that restore lost replicas. */
+  private boolean hasRoomForOrder(ServerRow server) {
+    return context.read(
+            rows -> new ChunkIndex(rows).copies(server.store(), RECALLS_PER_SERVER).size())
+        < RECALLS_PER_SERVER;
+  }
+
+  /** A cluster with fewer chunkservers than the replication cannot reach it. */
+  private long replicasNeeded() {
+    long chunkservers =
+        live.stream()
+            .filter(each -> row.isValid(each.store()) || context.acceptsReplica(each, 0))
+            .map(ServerRow::chunkserver)
+            .distinct()
+            .count();
+    return Math.max(
+        state.options().minimumReplicas(), Math.min(state.options().replication(), chunkservers));
+  }
+
+  private void verifyReplicas(ImageLocation image, int verified) {
+    if (verified == holders.size()) {
+      logIf(
+          true,
+          new ImageStep(
+              Kind.DROP,
+              image.tier().name(),
+              image.id(),
+              0,
+              holders.stream().map(ServerRow::store).toList()));
+      return;
+    }
+    ServerRow holder = holders.get(verified);
+    long timeout = VERIFY_NANOS_MIN + VERIFY_NANOS_PER_BYTE * sealedAt.length();
+    context.call(
+        holder,
+        new ChunkRequest.Verify(row.id(), sealedAt),
+        timeout,
+        reply -> {
+          if (reply instanceof ChunkReply.Done) {
+            verifyReplicas(image, verified + 1);
+          } else {
+            onReplicaFailed(holder, reply);
+          }
+        });
+  }
+
+  /**
+   * Removes a bad replica if the image can replace it, and otherwise leaves it to the usual repair.
+   */
+  private void onReplicaFailed(ServerRow holder, ChunkReply reply) {
+    ImageLocation image = state.image();
+    if (Stream.of(Code.NOT_HERE, Code.CORRUPT, Code.DIVERGED)
+        .noneMatch(each -> TierContext.isRefused(reply, each))) {
+      done.run();
+    } else if (image != null && !state.damaged()) {
+      Runnable dismiss =
+          () ->
+              context.propose(
+                  new Command.DismissReplica(row.id(), holder.store(), 0), applied -> done.run());
+      if (TierContext.isRefused(reply, Code.NOT_HERE)) {
+        dismiss.run();
+      } else {
+        verify(image, dismiss);
+      }
+    } else {
+      context.suspectReplica(holder.store(), row.id());
+      done.run();
+    }
+  }
+
+  /** Ends the move, after logging the step if the condition holds. */
+  private void logIf(boolean condition, ImageStep step) {
+    if (condition) {
+      context.propose(List.of(step), applied -> done.run());
+    } else {
+      done.run();
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.oncefs.master.leader.tier;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Position;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.ImageStep.Kind;
+import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.Refused.Code;
+import io.oncefs.protocol.ChunkReply.StoredImage;
+import io.oncefs.protocol.ChunkRequest.RecallImage;
+import io.oncefs.protocol.ChunkRequest.VerifyImage;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.Tier;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recovers the objects in one tier that the masters had uploaded between a backup and its restore.
+ * If the restored tables show a chunk as open, a sealed replica is made from its object, from which
+ * the seal learns where it ends.
+ */
+final class RestoredImages {
+  /** Further objects are found again by the next sweep. */
+  private static final int QUEUED_MAX = 100_000;
+
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final TierContext context;
+  private final Tier tier;
+
+  /**
+   * Objects that must pass a check before they are adopted, because their chunk has another one.
+   */
+  private final Set<StoredImage> toAdopt = new LinkedHashSet<>();
+
+  /**
+   * Objects of open chunks. One stays here until it is recalled or no longer listed, because it may
+   * be the only copy.
+   */
+  private final Set<StoredImage> toRecall = new LinkedHashSet<>();
+
+  private final Set<StoredImage> listedInSweep = new HashSet<>();
+  private final Map<ChunkId, Replica> recalled = new HashMap<>();
+  private boolean swept;
+  private boolean busy;
+  private long dueNanos;
+
+  RestoredImages(TierContext context, Tier tier) {
+    this.context = context;
+    this.tier = tier;
+    this.dueNanos = context.nanos();
+  }
+
+  /** Queues a listed object of this chunk. */
+  void add(StoredImage object, ChunkRow chunk) {
+    if (chunk.isOpen()) {
+      toRecall.add(object);
+      listedInSweep.add(object);
+    } else if (toAdopt.size() < QUEUED_MAX) {
+      toAdopt.add(object);
+    }
+  }
+
+  /** Notes that the whole bucket was listed. */
+  void onSweepEnded() {
+    swept = true;
+    toRecall.retainAll(listedInSweep);
+    listedInSweep.clear();
+  }
+
+  /**
+   * Whether the bucket may have an image of this restored open chunk that has not been recalled.
+   */
+  boolean mayHold(ChunkId chunk) {
+    return !swept || toRecall.stream().anyMatch(each -> each.id().chunk().equals(chunk));
+  }
+
+  /** Returns the replica that was made from the image of a restored open chunk, or null. */
+  @Nullable Replica recalled(ChunkId chunk) {
+    return recalled.get(chunk);
+  }
+
+  void tick() {
+    if (toRecall.isEmpty()) {
+      context.health(tier.name()).forget(RecallImage.class);
+    }
+    boolean due =
+        !busy && context.nanos() - dueNanos >= 0 && !(toRecall.isEmpty() && toAdopt.isEmpty());
+    List<ServerRow> live = due ? context.liveServers() : List.of();
+    if (live.isEmpty()) {
+      return;
+    }
+    boolean recalling =
+        !toRecall.isEmpty()
+            && (toAdopt.isEmpty()
+                || context.health(tier.name()).tryStart(RecallImage.class, context.nanos()));
+    Set<StoredImage> queue = recalling ? toRecall : toAdopt;
+    StoredImage object = queue.iterator().next();
+    ChunkRow chunk = context.read(rows -> new ChunkIndex(rows).row(object.id().chunk()));
+    Consumer<Boolean> end =
+        settled -> {
+          busy = false;
+          dueNanos = context.nanos() + (settled ? 0 : RETRY_NANOS);
+          if (queue.remove(object) && !settled) {
+            queue.add(object);
+          }
+        };
+    busy = true;
+    if (chunk == null || chunk.isRemoved() || chunk.isOpen() != recalling) {
+      end.accept(true);
+    } else if (recalling) {
+      recall(live.get(0), object, end);
+    } else {
+      adopt(
+          live.get(0),
+          new ImageLocation(
+              tier, object.id(), Objects.requireNonNull(chunk.decision()).at(), object.bytes()),
+          end);
+    }
+  }
+
+  private void recall(ServerRow server, StoredImage object, Consumer<Boolean> end) {
+    context.run(
+        server,
+        new RecallImage(new ImageLocation(tier, object.id(), Position.ZERO, object.bytes())),
+        reply -> {
+          if (reply instanceof ChunkReply.Done) {
+            recalled.put(object.id().chunk(), new Replica(server.store(), server.generation()));
+          }
+          end.accept(reply instanceof ChunkReply.Done);
+        });
+  }
+
+  private void adopt(ServerRow server, ImageLocation image, Consumer<Boolean> end) {
+    context.call(
+        server,
+        new VerifyImage(image),
+        reply -> {
+          if (reply instanceof ChunkReply.Done) {
+            context.propose(List.of(ImageStep.of(Kind.ADOPT, image)), applied -> end.accept(true));
+          } else {
+            end.accept(TierContext.isRefused(reply, Code.CORRUPT));
+          }
+        });
+  }
+}

@@ -1,0 +1,163 @@
+package io.oncefs.master.leader.tier;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.CopySpace;
+import io.oncefs.common.StoreId;
+import io.oncefs.master.context.ProposalResult;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.policy.HeartbeatReport;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.Refused;
+import io.oncefs.protocol.ChunkReply.Refused.Code;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ChunkRequest.TierTask;
+import io.oncefs.protocol.Destination;
+import io.oncefs.protocol.rpc.CallListener;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * What the tier work of one period of leadership shares: the tables, the log, calls to
+ * chunkservers, and the health of each tier. Once it has ended, it runs no callback. Used on the
+ * master's loop.
+ */
+final class TierContext {
+  private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final Tiering.Environment environment;
+  private final Map<String, TierHealth> health = new HashMap<>();
+  private boolean ended;
+
+  TierContext(Tiering.Environment environment) {
+    this.environment = environment;
+  }
+
+  void end() {
+    ended = true;
+  }
+
+  long nanos() {
+    return environment.host().clock().nanos();
+  }
+
+  long clusterTimeMillis() {
+    return environment.proposer().clusterTimeMillis();
+  }
+
+  <T> T read(Function<RowSource, T> query) {
+    return environment.views().read(query);
+  }
+
+  TierHealth health(String tier) {
+    return health.computeIfAbsent(
+        tier, name -> new TierHealth(name, environment.metrics()::tierError));
+  }
+
+  /** Returns the live chunkservers in random order. */
+  List<ServerRow> liveServers() {
+    long now = nanos();
+    List<ServerRow> live = new ArrayList<>();
+    for (ServerRow each : read(environment.views()::serverList).servers()) {
+      if (environment.liveness().isLive(each.store(), now)) {
+        live.add(environment.host().entropy().nextInt(live.size() + 1), each);
+      }
+    }
+    return live;
+  }
+
+  /** Whether a chunkserver may get a new replica of this size. */
+  boolean acceptsReplica(ServerRow server, long bytes) {
+    HeartbeatReport heartbeat = environment.liveness().lastHeartbeat(server.store());
+    return heartbeat != null
+        && CopySpace.allowsCopy(heartbeat.capacityBytes(), heartbeat.freeBytes(), bytes)
+        && read(environment.views()::serverList)
+            .adminState(server.store())
+            .at(clusterTimeMillis())
+            .acceptsNewReplicas();
+  }
+
+  /** Reports a replica for the usual check and repair. */
+  void suspectReplica(StoreId store, ChunkId chunk) {
+    environment.suspectReplica().accept(store, chunk);
+  }
+
+  /** Proposes a command, and says whether it is known to have changed something. */
+  void propose(Command command, Consumer<Boolean> then) {
+    environment
+        .proposer()
+        .propose(
+            command,
+            answer -> {
+              if (!ended) {
+                then.accept(
+                    answer instanceof ProposalResult.Applied applied
+                        && applied.result() instanceof Result.Cleared cleared
+                        && cleared.rows() > 0);
+              }
+            });
+  }
+
+  void propose(List<ImageStep> steps, Consumer<Boolean> then) {
+    propose(new Command.ChangeImages(steps), then);
+  }
+
+  /** Runs a task, and records in the tier's health whether the bucket has failed. */
+  void run(ServerRow server, TierTask task, Consumer<ChunkReply> then) {
+    call(
+        server,
+        task,
+        reply -> {
+          health(task.tier().name()).record(task, server, reply, nanos());
+          then.accept(reply);
+        });
+  }
+
+  /**
+   * Sends a request until it is no longer in progress. A failed call is answered as {@code
+   * UNAVAILABLE}.
+   */
+  void call(ServerRow server, ChunkRequest request, Consumer<ChunkReply> then) {
+    call(server, request, CALL_NANOS, then);
+  }
+
+  void call(ServerRow server, ChunkRequest request, long timeoutNanos, Consumer<ChunkReply> then) {
+    Consumer<ChunkReply> onReply =
+        reply ->
+            environment
+                .loop()
+                .execute(
+                    () -> {
+                      if (ended) {
+                        return;
+                      }
+                      if (reply instanceof Refused refused && refused.code() == Code.IN_HAND) {
+                        call(server, request, timeoutNanos, then);
+                      } else {
+                        then.accept(reply);
+                      }
+                    });
+    environment
+        .calls()
+        .call(
+            new Destination(server.store(), server.address()),
+            request,
+            timeoutNanos,
+            CallListener.of(
+                onReply,
+                (failure, detail) ->
+                    onReply.accept(new Refused(Code.UNAVAILABLE, 0, failure + " " + detail))));
+  }
+
+  static boolean isRefused(ChunkReply reply, Code code) {
+    return reply instanceof Refused refused && refused.code() == code;
+  }
+}

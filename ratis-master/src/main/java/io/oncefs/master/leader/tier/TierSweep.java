@@ -1,0 +1,179 @@
+package io.oncefs.master.leader.tier;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.core.tiers.TierTables;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ImageRow;
+import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.ImageStep.Kind;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.tables.Cursor;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.StoredImage;
+import io.oncefs.protocol.ChunkRequest.ListImages;
+import io.oncefs.protocol.Tier;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the objects in one tier's bucket with the tables, page by page: when this master starts
+ * to lead, and periodically after that. It orders orphans deleted, reports missing images, and
+ * adopts what the masters before a metadata restore had uploaded. Between sweeps, it lists one
+ * object now and then to notice an outage.
+ */
+final class TierSweep {
+  private static final int PAGE = 500;
+
+  /** The most image rows that one page is compared with. Many of them may belong to other tiers. */
+  private static final int COMPARED_MAX = 20_000;
+
+  private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final TierContext context;
+  private final Tier tier;
+  private final ChunkMover mover;
+  private final long periodNanos;
+  private final RestoredImages restored;
+
+  /** Where the sweep continues; null between sweeps. */
+  private @Nullable String after;
+
+  /** The images of lower chunks were compared with the listing. */
+  private ChunkId comparedTo = new ChunkId(1);
+
+  /** The chunks from {@link #comparedTo} on whose images were listed. */
+  private final Set<ChunkId> present = new HashSet<>();
+
+  private boolean busy;
+  private long sweepDueNanos;
+  private long callDueNanos;
+
+  TierSweep(TierContext context, Tier tier, ChunkMover mover, long periodNanos) {
+    this.context = context;
+    this.tier = tier;
+    this.mover = mover;
+    this.periodNanos = periodNanos;
+    this.restored = new RestoredImages(context, tier);
+    this.sweepDueNanos = context.nanos();
+    this.callDueNanos = sweepDueNanos;
+  }
+
+  Tier tier() {
+    return tier;
+  }
+
+  RestoredImages restored() {
+    return restored;
+  }
+
+  void tick() {
+    restored.tick();
+    long now = context.nanos();
+    if (!busy && after == null && now - sweepDueNanos >= 0) {
+      after = "";
+      comparedTo = new ChunkId(1);
+      callDueNanos = now;
+    }
+    List<ServerRow> live = busy || now - callDueNanos < 0 ? List.of() : context.liveServers();
+    if (live.isEmpty()) {
+      return;
+    }
+    busy = true;
+    String from = after;
+    context.run(
+        live.get(0),
+        new ListImages(tier, from == null ? "" : from, from == null ? 1 : PAGE),
+        reply -> {
+          if (!(reply instanceof ChunkReply.Images page)) {
+            resumeAfter(RETRY_NANOS);
+          } else if (from == null) {
+            resumeAfter(PING_NANOS);
+          } else {
+            onPage(page);
+          }
+        });
+  }
+
+  private void resumeAfter(long nanos) {
+    busy = false;
+    callDueNanos = context.nanos() + nanos;
+  }
+
+  private void onPage(ChunkReply.Images page) {
+    List<ImageStep> steps = context.read(rows -> compare(rows, page));
+    boolean last = page.next().isEmpty();
+    after = last ? null : page.next();
+    if (last) {
+      sweepDueNanos = context.nanos() + periodNanos;
+      restored.onSweepEnded();
+    }
+    if (steps.isEmpty()) {
+      resumeAfter(last ? PING_NANOS : 0);
+    } else {
+      context.propose(steps, applied -> resumeAfter(last ? PING_NANOS : 0));
+    }
+  }
+
+  private List<ImageStep> compare(RowSource rows, ChunkReply.Images page) {
+    TierIndex index = new TierIndex(rows);
+    Map<ChunkId, Long> objectCounts =
+        page.images().stream()
+            .collect(Collectors.groupingBy(each -> each.id().chunk(), Collectors.counting()));
+    List<ImageStep> steps = new ArrayList<>();
+    for (StoredImage each : page.images()) {
+      ChunkRow chunk = new ChunkIndex(rows).row(each.id().chunk());
+      TierIndex.Fate fate = index.fateOf(tier.name(), each.id(), chunk);
+      ImageRow image = index.image(each.id().chunk());
+      if (image != null
+          && image.attempt() == each.id().attempt()
+          && image.bytes() == each.bytes()) {
+        present.add(each.id().chunk());
+      } else if (fate == TierIndex.Fate.DELETE) {
+        steps.add(ImageStep.of(Kind.ORPHAN, tier.name(), each.id()));
+      } else if (fate == TierIndex.Fate.ADOPT && chunk != null) {
+        if (image == null && !chunk.isOpen() && objectCounts.getOrDefault(chunk.id(), 0L) == 1) {
+          // It needs no check, because it replaces nothing, and every read is checked.
+          steps.add(new ImageStep(Kind.ADOPT, tier.name(), each.id(), each.bytes(), List.of()));
+          present.add(chunk.id());
+        } else {
+          restored.add(each, chunk);
+        }
+      }
+    }
+    if (page.next().isEmpty()) {
+      reportMissing(rows, null);
+    } else if (!page.images().isEmpty()) {
+      // The next page may have further objects of the last chunk.
+      reportMissing(rows, page.images().get(page.images().size() - 1).id().chunk());
+    }
+    return steps;
+  }
+
+  /**
+   * Queues a check of the unlisted images below a chunk. It clears those that were uploaded during
+   * the listing.
+   */
+  private void reportMissing(RowSource rows, @Nullable ChunkId end) {
+    try (Cursor<ChunkId, ImageRow> images = rows.rows(TierTables.IMAGES).scan(comparedTo, end)) {
+      for (int scanned = 0; scanned < COMPARED_MAX && images.next(); scanned++) {
+        if (images.value().tier().equals(tier.name())
+            && !images.value().damaged()
+            && !present.contains(images.key())) {
+          mover.add(images.key(), true);
+        }
+      }
+    }
+    comparedTo = end == null ? comparedTo : end;
+    present.removeIf(each -> !each.equals(end));
+  }
+}

@@ -1,0 +1,195 @@
+package io.oncefs.master.leader.tier;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.StoreId;
+import io.oncefs.master.context.MasterMetrics;
+import io.oncefs.master.context.Proposer;
+import io.oncefs.master.context.TableViews;
+import io.oncefs.master.core.Counts;
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.TierRow;
+import io.oncefs.master.policy.Liveness;
+import io.oncefs.master.seal.SearchResult;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.TierStatus;
+import io.oncefs.protocol.rpc.ChunkCalls;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.Host;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the work on tiers during one period of leadership. It does nothing while the cluster has no
+ * tier.
+ */
+public final class Tiering {
+  private final Environment environment;
+  private final TierContext context;
+  private final ChunkMover mover;
+  private final TierScan scan;
+  private final ImageDeleter deleter;
+  private final Map<String, TierSweep> sweeps = new TreeMap<>();
+
+  /**
+   * The parts of the master that the work uses.
+   *
+   * @param sweepMillis how often each bucket is compared with the tables
+   * @param seal starts the seal of a chunk, unless it is sealed or being sealed
+   * @param openTail starts to open a tail of a file
+   * @param suspectReplica reports a replica that may be bad
+   */
+  public record Environment(
+      Host host,
+      EventLoop loop,
+      Proposer proposer,
+      TableViews views,
+      Liveness liveness,
+      ChunkCalls calls,
+      MasterMetrics metrics,
+      long sweepMillis,
+      Consumer<ChunkId> seal,
+      Consumer<FileId> openTail,
+      BiConsumer<StoreId, ChunkId> suspectReplica) {}
+
+  public Tiering(Environment environment) {
+    this.environment = environment;
+    this.context = new TierContext(environment);
+    this.mover = new ChunkMover(context);
+    this.scan =
+        new TierScan(
+            context,
+            mover,
+            new TailRetirement(context, environment.seal(), environment.openTail()));
+    this.deleter = new ImageDeleter(context);
+  }
+
+  /** Ends the period. Work in progress has no further effect. */
+  public void end() {
+    context.end();
+  }
+
+  /** Runs the work that is due. Call it every few hundred milliseconds. */
+  public void tick() {
+    List<Tier> tiers = tiers().stream().map(TierRow::tier).toList();
+    sweeps.values().removeIf(each -> !tiers.contains(each.tier()));
+    if (tiers.isEmpty()) {
+      return;
+    }
+    scan.tick();
+    mover.tick();
+    for (Tier each : tiers) {
+      sweeps
+          .computeIfAbsent(
+              each.name(),
+              name ->
+                  new TierSweep(
+                      context,
+                      each,
+                      mover,
+                      TimeUnit.MILLISECONDS.toNanos(environment.sweepMillis())))
+          .tick();
+      deleter.tick(each);
+      if (!scan.isDestination(each.name())) {
+        context.health(each.name()).forget(ChunkRequest.UploadImage.class);
+      }
+    }
+  }
+
+  private List<TierRow> tiers() {
+    return context.read(rows -> new TierIndex(rows).tiers());
+  }
+
+  /**
+   * Checks the image of a chunk that was reported as damaged, if it has one that counts as intact.
+   */
+  public void onDamageReport(ChunkId chunk) {
+    if (context.read(rows -> new TierIndex(rows).hasIntactImage(chunk))) {
+      mover.add(chunk, true);
+    }
+  }
+
+  /** Adds what the tiers have to the search for the replicas of a restored open chunk. */
+  public SearchResult search(ChunkId chunk, SearchResult onServers) {
+    boolean awaited = false;
+    Replica recalled = null;
+    for (TierRow each : tiers()) {
+      TierSweep sweep = sweeps.get(each.tier().name());
+      awaited |= sweep == null || sweep.restored().mayHold(chunk);
+      recalled = recalled == null && sweep != null ? sweep.restored().recalled(chunk) : recalled;
+    }
+    return onServers.withTiers(awaited && recalled == null, recalled);
+  }
+
+  /**
+   * Has every live chunkserver try the bucket, and answers with the first failure, or with null if
+   * there is none.
+   */
+  public void probe(Tier tier, Consumer<@Nullable Failed> answer) {
+    List<ServerRow> live = context.liveServers();
+    if (live.isEmpty()) {
+      answer.accept(
+          new Failed(Failed.Code.UNAVAILABLE, "no chunkserver is live to try the bucket"));
+    }
+    Set<ServerRow> awaited = new HashSet<>(live);
+    for (ServerRow server : live) {
+      context.call(
+          server,
+          new ChunkRequest.ProbeTier(tier),
+          reply -> {
+            if (!awaited.remove(server)) {
+              return;
+            }
+            if (reply instanceof ChunkReply.Refused refused) {
+              awaited.clear();
+              answer.accept(
+                  new Failed(
+                      refused.detail() == ChunkRequest.TierTask.BUCKET_FAILED
+                          ? Failed.Code.INVALID
+                          : Failed.Code.UNAVAILABLE,
+                      "chunkserver "
+                          + server.address()
+                          + " cannot use "
+                          + tier.url()
+                          + ": "
+                          + refused.message()));
+            } else if (awaited.isEmpty()) {
+              answer.accept(null);
+            }
+          });
+    }
+  }
+
+  public MasterReply.Tiers status() {
+    List<TierStatus> all = new ArrayList<>();
+    for (TierRow each : tiers()) {
+      String name = each.tier().name();
+      long toDelete =
+          context.read(rows -> new TierIndex(rows).garbage(name, Counts.COUNT_MAX)).size();
+      all.add(
+          new TierStatus(
+              each.tier(),
+              each.images(),
+              each.bytes(),
+              scan.backlogBytes(name),
+              each.damaged(),
+              toDelete,
+              context.health(name).error()));
+    }
+    return new MasterReply.Tiers(all, all.isEmpty() ? -1 : scan.replicatedBytes());
+  }
+}

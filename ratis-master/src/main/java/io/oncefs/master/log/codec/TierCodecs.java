@@ -1,0 +1,98 @@
+package io.oncefs.master.log.codec;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.log.codec.proto.Entries;
+import io.oncefs.master.log.codec.proto.TierRows;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.ImageRow;
+import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.TierRow;
+import io.oncefs.master.tables.Codec;
+import io.oncefs.protocol.FileProperties.Policy;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.Tier;
+
+/** Encodes the rows of tiers, policies and images, and the command that changes images. */
+public final class TierCodecs {
+  public static final Codec<TierRow> TIER =
+      RowCodecs.codec(
+          TierRows.TierRow.parser(),
+          row ->
+              TierRows.TierRow.newBuilder()
+                  .setName(row.tier().name())
+                  .setEndpoint(row.tier().endpoint())
+                  .setRegion(row.tier().region())
+                  .setBucket(row.tier().bucket())
+                  .setPrefix(row.tier().prefix())
+                  .setMinChunkBytes(row.tier().minChunkBytes())
+                  .setImages(row.images())
+                  .setBytes(row.bytes())
+                  .setDamaged(row.damaged())
+                  .build(),
+          from ->
+              new TierRow(
+                  new Tier(
+                      from.getName(),
+                      from.getEndpoint(),
+                      from.getRegion(),
+                      from.getBucket(),
+                      from.getPrefix(),
+                      from.getMinChunkBytes()),
+                  from.getImages(),
+                  from.getBytes(),
+                  from.getDamaged()));
+
+  public static final Codec<Policy> POLICY =
+      RowCodecs.codec(
+          TierRows.PolicyRow.parser(),
+          row ->
+              TierRows.PolicyRow.newBuilder()
+                  .setTier(row.tier())
+                  .setAfterMillis(row.afterMillis())
+                  .build(),
+          from -> new Policy(from.getTier(), from.getAfterMillis()));
+
+  public static final Codec<ImageRow> IMAGE =
+      RowCodecs.codec(
+          TierRows.ImageRow.parser(),
+          row ->
+              TierRows.ImageRow.newBuilder()
+                  .setTier(row.tier())
+                  .setAttempt(row.attempt())
+                  .setBytes(row.bytes())
+                  .setDamaged(row.damaged())
+                  .build(),
+          from ->
+              new ImageRow(from.getTier(), from.getAttempt(), from.getBytes(), from.getDamaged()));
+
+  private TierCodecs() {}
+
+  static Entries.ChangeImages write(Command.ChangeImages command) {
+    Entries.ChangeImages.Builder to = Entries.ChangeImages.newBuilder();
+    for (ImageStep each : command.steps()) {
+      to.addSteps(
+          Entries.ImageStep.newBuilder()
+              .setKind(Entries.ImageStep.Kind.valueOf(each.kind().name()))
+              .setTier(each.tier())
+              .setChunk(each.id().chunk().value())
+              .setAttempt(each.id().attempt())
+              .setBytes(each.bytes())
+              .addAllVerified(each.verified().stream().map(Part::write).toList()));
+    }
+    return to.build();
+  }
+
+  static Command read(Entries.ChangeImages from) {
+    return new Command.ChangeImages(
+        from.getStepsList().stream()
+            .map(
+                each ->
+                    new ImageStep(
+                        ImageStep.Kind.valueOf(each.getKind().name()),
+                        each.getTier(),
+                        new ImageId(new ChunkId(each.getChunk()), each.getAttempt()),
+                        each.getBytes(),
+                        each.getVerifiedList().stream().map(Part::readStore).toList()))
+            .toList());
+  }
+}

@@ -1,0 +1,92 @@
+package io.oncefs.master.service;
+
+import io.oncefs.common.Digest;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.servers.Registry;
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.model.ImageRow;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.protocol.ChunkDescription;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileLayout;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.ReplicaLocation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names live chunkservers for chunks that have an image, so that clients read them like any other
+ * chunk. All masters tend to choose the same servers for a chunk, whose caches are then shared.
+ * Thread-safe.
+ */
+final class ImageReaders {
+  private static final int READERS = 3;
+
+  private volatile List<ServerRow> live = List.of();
+
+  /** Sets the chunkservers that this master has heard from recently. */
+  void setLive(List<ServerRow> servers) {
+    live = List.copyOf(servers);
+  }
+
+  /** Returns a reply with readers added to its chunks. */
+  MasterReply addTo(RowSource rows, MasterReply reply) {
+    if (reply instanceof MasterReply.Chunk one) {
+      return new MasterReply.Chunk(addTo(rows, one.chunk()));
+    } else if (reply instanceof MasterReply.Chunks page && new TierIndex(rows).hasTiers()) {
+      return new MasterReply.Chunks(
+          page.chunks().stream().map(each -> addTo(rows, each)).toList(),
+          page.complete(),
+          addTo(rows, page.layout()));
+    } else if (reply instanceof MasterReply.Orders orders) {
+      return new MasterReply.Orders(
+          orders.drops(),
+          orders.copies().stream()
+              .map(each -> new MasterReply.CopyOrder(each.number(), addTo(rows, each.chunk())))
+              .toList(),
+          orders.next());
+    }
+    return reply;
+  }
+
+  private @Nullable FileLayout addTo(RowSource rows, @Nullable FileLayout layout) {
+    ChunkInfo last = layout == null ? null : layout.lastChunk();
+    return layout == null || last == null ? layout : layout.withLastChunk(addTo(rows, last));
+  }
+
+  private ChunkInfo addTo(RowSource rows, ChunkInfo chunk) {
+    ChunkDescription described = chunk.description();
+    ImageRow image = chunk.isOpen() ? null : new TierIndex(rows).image(described.chunk());
+    if (image == null) {
+      return chunk;
+    }
+    List<ServerRow> candidates = live.isEmpty() ? new Registry(rows).all() : live;
+    List<ReplicaLocation> servers = new ArrayList<>(described.replicas());
+    candidates.stream()
+        .filter(
+            each ->
+                described.replicas().stream()
+                    .noneMatch(replica -> replica.store().equals(each.store())))
+        .sorted(
+            Comparator.comparingLong(
+                each ->
+                    new Digest(described.chunk().value()).with(each.store().id().low()).value()))
+        .limit(Math.max(1, READERS - servers.size()))
+        .forEach(
+            each ->
+                servers.add(new ReplicaLocation(each.store(), each.generation(), each.address())));
+    return new ChunkInfo(
+        new ChunkDescription(
+            described.chunk(),
+            described.file(),
+            described.start(),
+            described.capacity(),
+            servers,
+            described.predecessor()),
+        chunk.sealedAt(),
+        chunk.extent(),
+        image.tier());
+  }
+}

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "tier",
     mixinStandardHelpOptions = true,
-    description = "Manages tiers: the S3-compatible buckets to which cold chunks move.")
+    description = "Manages the S3 buckets to which cold chunks move.")
 public final class TierCommand {
   private static final Pattern URL = Pattern.compile("s3://([^/]+)/?(.*)");
 

@@ -155,6 +155,11 @@ public final class TierWorkload extends EditWorkload {
     run.stepFor(SECOND, "the masters to stop");
     cluster.restore(backup, 1L << 33);
     cluster.masters.forEach(SimNode::start);
+    if (random.nextInt(4) == 0) {
+      // The chunkservers then list their replicas before the bucket can be listed.
+      cluster.bucket.setFaults(Set.of(BucketFault.DOWN), 1);
+      run.stepFor(14 * SECOND, "the restored tails to be fenced");
+    }
     moveFor(client, 6 * SECOND);
     cluster.bucket.setFaults(Set.of(), 0);
     seal(client, LATE_FILE);

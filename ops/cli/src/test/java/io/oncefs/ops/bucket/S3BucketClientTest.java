@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Slice;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** What the client makes of each way in which a store, or its credentials file, can be wrong. */
 class S3BucketClientTest {
@@ -116,14 +120,22 @@ class S3BucketClientTest {
             "needs a section [archive]",
             FakeS3.credentials("archive", "wrong-id\u00e9"),
             "not printable ASCII",
-            "wrong-id " + FakeS3.SECRET,
-            "must be UTF-8 text");
+            "[archive]\naws_access_key_id = x\naws_secret_access_key: " + FakeS3.SECRET + "==",
+            "needs a section [archive]",
+            "aws_access_key_id = wrong-id",
+            "must have its keys below");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.addAppender(log);
     for (Map.Entry<String, String> each : causes.entrySet()) {
       Files.writeString(credentials, each.getKey());
       String message = failureOfGet();
       assertTrue(message.contains(each.getValue()), message);
       assertFalse(message.contains("wrong-id") || message.contains(FakeS3.SECRET), message);
     }
+    root.detachAppender(log);
+    assertFalse(log.list.toString().contains(FakeS3.SECRET), log.list::toString);
     Files.delete(credentials);
     assertTrue(failureOfGet().endsWith("does not exist"));
   }

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -22,6 +23,9 @@ import software.amazon.awssdk.profiles.ProfileProperty;
  */
 final class CredentialsFile {
   private static final int BYTES_MAX = 1 << 20;
+
+  private static final Pattern USED_LINE =
+      Pattern.compile("\\[.*|aws_(access_key_id|secret_access_key|session_token)\\s*=.*");
 
   private CredentialsFile() {}
 
@@ -41,7 +45,8 @@ final class CredentialsFile {
           file
               + " needs a section ["
               + tier
-              + "] with aws_access_key_id and aws_secret_access_key");
+              + "] with the lines aws_access_key_id = ID and aws_secret_access_key = SECRET, in"
+              + " UTF-8");
     } else if (!(id + secret + token).chars().allMatch(each -> each >= ' ' && each <= '~')) {
       throw new IOException(
           "a key in section ["
@@ -68,15 +73,18 @@ final class CredentialsFile {
     } catch (IOException unreadable) {
       throw new IOException("its credentials file " + file + " cannot be read", unreadable);
     }
+    // The SDK rejects a byte order mark, takes an indented line for the continuation of a value,
+    // and logs a line that it does not understand.
+    String clean =
+        text.replace("\uFEFF", "")
+            .lines()
+            .map(String::strip)
+            .filter(USED_LINE.asMatchPredicate())
+            .collect(Collectors.joining("\n"));
     try {
-      // The SDK rejects a byte order mark, and takes an indented line for the continuation of a
-      // value.
-      String clean =
-          text.replace("\uFEFF", "").lines().map(String::strip).collect(Collectors.joining("\n"));
       return ProfileFile.builder().content(clean).type(ProfileFile.Type.CREDENTIALS).build();
     } catch (IllegalArgumentException | IllegalStateException malformed) {
-      throw new IOException(
-          file + " must be UTF-8 text with lines of the forms [TIER] and NAME = VALUE");
+      throw new IOException(file + " must have its keys below lines of the form [TIER]");
     }
   }
 }

@@ -218,6 +218,10 @@ public final class TierTasks {
         images.add(new StoredImage(id, each.bytes()));
       }
     }
+    if (!images.isEmpty()) {
+      // The masters judge a tier's health by its listings, and a bucket may refuse only downloads.
+      buckets.get(request.tier(), directory + images.get(0).id().name(), 0, 1);
+    }
     return new Images(images, last);
   }
 

@@ -148,6 +148,11 @@ class TiersTest {
             .openStream()) {
       assertEquals(tier().get("bytes"), new ObjectMapper().readTree(page).at("/tiers/0/bytes"));
     }
+    String elsewhere = "tier set archive s3://cold/once --min-size 1K --endpoint ";
+    try (FakeS3 empty = new FakeS3()) {
+      assertTrue(exits(2, elsewhere + empty.endpoint()).err().contains("this endpoint lacks"));
+    }
+    exits(0, elsewhere + store.endpoint().replace("127.0.0.1", "localhost"));
     assertTrue(exits(2, "tier rm archive").err().contains("policy of /logs"));
   }
 

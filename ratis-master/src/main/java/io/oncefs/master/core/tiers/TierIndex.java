@@ -10,6 +10,7 @@ import io.oncefs.master.core.tiers.TierTables.ObjectKey;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.TierRow;
+import io.oncefs.master.tables.Cursor;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.Tier;
@@ -80,6 +81,18 @@ public final class TierIndex {
    */
   public boolean isRestored(long attempt) {
     return attempt < Counters.read(source, Counter.RESTORED_ATTEMPTS_TO);
+  }
+
+  /** Returns the first intact image in a tier, or null if it has none. It may scan all images. */
+  public @Nullable ImageId anyImage(String tier) {
+    try (Cursor<ChunkId, ImageRow> images = source.rows(TierTables.IMAGES).scan(null, null)) {
+      while (images.next()) {
+        if (images.value().tier().equals(tier) && !images.value().damaged()) {
+          return new ImageId(images.key(), images.value().attempt());
+        }
+      }
+    }
+    return null;
   }
 
   /** Returns the first objects of a tier that must be deleted. */

@@ -41,7 +41,8 @@ final class RestoredImages {
   private final Tier tier;
 
   /**
-   * Objects that must pass a check before they are adopted, because their chunk has another one.
+   * Objects that must pass a check before they are adopted, because their chunk has another one or
+   * was open.
    */
   private final Set<StoredImage> toAdopt = new LinkedHashSet<>();
 
@@ -119,7 +120,8 @@ final class RestoredImages {
         };
     busy = true;
     if (chunk == null || chunk.isRemoved() || chunk.isOpen() != recalling) {
-      end.accept(true);
+      // A recalled object is adopted once its chunk is sealed.
+      end.accept(chunk == null || !chunk.isOpen());
     } else if (recalling) {
       recall(live.get(0), object, end);
     } else {
@@ -138,6 +140,7 @@ final class RestoredImages {
         reply -> {
           if (reply instanceof ChunkReply.Done) {
             recalled.put(object.id().chunk(), new Replica(server.store(), server.generation()));
+            toAdopt.add(object);
           }
           end.accept(reply instanceof ChunkReply.Done);
         });

@@ -15,6 +15,7 @@ import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.seal.SearchResult;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.Tier;
@@ -168,10 +169,44 @@ public final class Tiering {
                           + ": "
                           + refused.message()));
             } else if (awaited.isEmpty()) {
-              answer.accept(null);
+              requireImages(tier, server, answer);
             }
           });
     }
+  }
+
+  /** A tier that holds chunks may get another endpoint only if that leads to the same objects. */
+  private void requireImages(Tier tier, ServerRow server, Consumer<@Nullable Failed> answer) {
+    TierRow current = context.read(rows -> new TierIndex(rows).tier(tier.name()));
+    boolean moved =
+        current != null
+            && current.images() > 0
+            && !current.tier().endpoint().equals(tier.endpoint());
+    ImageId sample = moved ? context.read(rows -> new TierIndex(rows).anyImage(tier.name())) : null;
+    if (sample == null) {
+      answer.accept(null);
+      return;
+    }
+    String before = new ImageId(sample.chunk(), sample.attempt() - 1).name();
+    context.call(
+        server,
+        new ChunkRequest.ListImages(tier, before, 1),
+        reply -> {
+          if (!(reply instanceof ChunkReply.Images page)) {
+            answer.accept(new Failed(Failed.Code.UNAVAILABLE, "the bucket could not be listed"));
+          } else if (page.images().stream().anyMatch(each -> each.id().equals(sample))) {
+            answer.accept(null);
+          } else {
+            answer.accept(
+                new Failed(
+                    Failed.Code.INVALID,
+                    "tier "
+                        + tier.name()
+                        + " has objects that this endpoint lacks, such as "
+                        + sample.name()
+                        + "; to move them, define another tier and change the policies"));
+          }
+        });
   }
 
   public MasterReply.Tiers status() {

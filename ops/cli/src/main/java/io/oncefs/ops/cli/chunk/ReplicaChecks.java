@@ -57,15 +57,12 @@ final class ReplicaChecks {
     }
     ChunkId id = chunk.description().chunk();
     ChunkRequest request = new ChunkRequest.Verify(id, sealedAt);
-    // An image is one copy, whichever server reads it.
-    boolean cold = !chunk.tier().isEmpty();
+    List<ReplicaLocation> replicas = chunk.description().replicas();
+    if (!chunk.tier().isEmpty() && !replicas.isEmpty()) {
+      return start(replicas.get(0), () -> checkImage(id, replicas)).thenApply(List::of);
+    }
     List<CompletableFuture<ReplicaCheck>> checks =
-        chunk.description().replicas().stream()
-            .limit(cold ? 1 : Long.MAX_VALUE)
-            .map(
-                each ->
-                    start(each, () -> cold ? images.apply(each, id) : servers.apply(each, request)))
-            .toList();
+        replicas.stream().map(each -> start(each, () -> servers.apply(each, request))).toList();
     return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> checks.stream().map(CompletableFuture::join).toList());
   }
@@ -90,6 +87,19 @@ final class ReplicaChecks {
             .thenApply(reply -> ReplicaCheck.of(replica, reply));
     latest.add(check);
     return check;
+  }
+
+  /** An image is one copy, so the verdict of the first server that can read it counts. */
+  private CompletableFuture<ChunkReply> checkImage(ChunkId chunk, List<ReplicaLocation> readers) {
+    return images
+        .apply(readers.get(0), chunk)
+        .thenCompose(
+            reply ->
+                readers.size() > 1
+                        && ReplicaCheck.of(readers.get(0), reply).finding()
+                            == ReplicaCheck.Finding.SILENT
+                    ? checkImage(chunk, readers.subList(1, readers.size()))
+                    : CompletableFuture.completedFuture(reply));
   }
 
   private static Deque<CompletableFuture<?>> idle() {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.oncefs.client.Appender;
 import java.io.IOException;
@@ -11,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -253,5 +256,42 @@ class AppendFollowTest {
       shipAll(0, "/part", "*.log");
     }
     assertEquals(part + "\na 1\na 2\n", cluster.read("/part"));
+  }
+
+  @Test
+  void namesThatEndWithNumbersAreSeparateLogsOrAreReported() throws IOException {
+    for (String round : List.of("a", "b")) {
+      for (int host = 1; host <= 3; host++) {
+        write("10.0.0." + host, round + host + "\n");
+      }
+      shipAll(0, "/hosts", "*");
+    }
+    write("node.1", "n1\n");
+    write("node.2", "n2\n");
+    assertTrue(shipAll(1, "/hosts", "*").err().contains("node.2 is not followed"));
+    assertEquals("a1\na2\na3\nb1\nb2\nb3\n", cluster.read("/hosts"));
+  }
+
+  @Test
+  void datedLogsStaySeparateWhenTheUndatedLogAppears() throws IOException {
+    write("app-2026-12-27.log", "d1\n");
+    write("app-2026-12-28.log", "d2\n");
+    shipAll(0, "/late", "*.log");
+    write("app-2026-12-28.log", "d3\n");
+    write("app.log", "new\n");
+    shipAll(0, "/late", "*.log");
+    assertEquals("d1\nd2\nd3\nnew\n", cluster.read("/late"));
+  }
+
+  @Test
+  void anUnreadableLogIsReportedAndDoesNotStopTheOthers() throws IOException {
+    write("a.log", "a\n");
+    write("b.log", "b\n");
+    Path log = Files.setPosixFilePermissions(directory.resolve("a.log"), Set.of());
+    assumeFalse(Files.isReadable(log), "root can read every file");
+    assertTrue(shipAll(1, "/denied", "*.log").err().contains("a.log is skipped"));
+    Files.setPosixFilePermissions(log, Set.of(PosixFilePermission.OWNER_READ));
+    shipAll(0, "/denied", "*.log");
+    assertEquals("b\na\n", cluster.read("/denied"));
   }
 }

@@ -39,6 +39,7 @@ final class LogDirectory {
   private final Path log;
   private final List<Path> others;
   private final Pattern rotated;
+  private final LogGlob.History separateLogs;
 
   /**
    * A rotated copy.
@@ -78,6 +79,12 @@ final class LogDirectory {
    *     so is one in it with a name like {@code old} or {@code archive}.
    */
   LogDirectory(Path log, List<Path> others) {
+    this(log, others, file -> false);
+  }
+
+  /** Also leaves out the files that are named like copies, but are followed as logs. */
+  LogDirectory(Path log, List<Path> others, LogGlob.History separateLogs) {
+    this.separateLogs = separateLogs;
     this.log = log;
     this.others = List.copyOf(others);
     String name = String.valueOf(log.getFileName());
@@ -170,9 +177,9 @@ final class LogDirectory {
       for (Path each : all) {
         String name = String.valueOf(each.getFileName());
         Compression compression = Compression.of(name);
-        Matcher match =
-            rotated.matcher(compression == null ? name : compression.stripExtension(name));
-        if (match.matches()) {
+        String plainName = compression == null ? name : compression.stripExtension(name);
+        Matcher match = rotated.matcher(plainName);
+        if (match.matches() && !separateLogs.knows(log.resolveSibling(plainName))) {
           String stamp = match.group(match.group(1) == null ? 2 : 1);
           Listed file = Listed.at(each, compression);
           if (file != null) {

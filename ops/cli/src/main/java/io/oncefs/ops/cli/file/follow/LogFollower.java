@@ -8,6 +8,7 @@ import io.oncefs.ops.cli.command.RowPrinter;
 import io.oncefs.runtime.real.Threads;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -53,6 +54,11 @@ public final class LogFollower implements Closeable {
   private final Map<Path, Boolean> followedEarlier = new HashMap<>();
 
   private final Set<Path> reportedAmbiguous = new HashSet<>();
+  private final Set<Path> reportedUnreadable = new HashSet<>();
+
+  /** The logs that could not be read, and are skipped until the next search. */
+  private final Set<LogShipper> unreadable = new HashSet<>();
+
   private @Nullable LogShipper incomplete;
   private long round;
   private long gaps;
@@ -78,7 +84,7 @@ public final class LogFollower implements Closeable {
     start();
     while (true) {
       if (!shipRound()) {
-        if (shipment.once() && shippers.values().stream().noneMatch(LogShipper::isWaiting)) {
+        if (shipment.once() && shippers.values().stream().noneMatch(this::isWaiting)) {
           break;
         }
         Threads.pause(Shipment.POLL);
@@ -125,15 +131,27 @@ public final class LogFollower implements Closeable {
     boolean shipped = false;
     for (int i = 0; i < order.size(); i++) {
       LogShipper each = order.get(i);
-      if ((round + i) % stride == 0 || each.equals(incomplete) || !each.isIdle()) {
-        shipped |= takeTurn(each);
+      if (unreadable.contains(each)) {
+        continue;
       }
-      if (each.equals(incomplete) && each.isWaiting()) {
+      try {
+        if ((round + i) % stride == 0 || each.equals(incomplete) || !each.isIdle()) {
+          shipped |= takeTurn(each);
+        }
+      } catch (AccessDeniedException denied) {
+        reportUnreadable(each.log(), denied);
+        unreadable.add(each);
+      }
+      if (each.equals(incomplete) && isWaiting(each)) {
         // The rest of its line may follow the rotation.
         break;
       }
     }
     return shipped;
+  }
+
+  private boolean isWaiting(LogShipper shipper) {
+    return shipper.isWaiting() && !unreadable.contains(shipper);
   }
 
   private boolean takeTurn(LogShipper shipper) throws IOException, InterruptedException {
@@ -158,6 +176,7 @@ public final class LogFollower implements Closeable {
   /** Opens the new logs, and closes those that are gone. */
   private void search(Predicate<Path> skippedCopies)
       throws IOException, InterruptedException, CommandFailure {
+    unreadable.clear();
     LogGlob.Matches matches = glob.find(this::hasFollowed);
     if (matches.logs().size() > LOGS_MAX) {
       throw new CommandFailure(
@@ -191,8 +210,15 @@ public final class LogFollower implements Closeable {
     try {
       shipper =
           new LogShipper(
-              shipment, writers.lines(log), glob.directoryOf(log), skippedCopies, this::reportGap);
+              shipment,
+              writers.lines(log),
+              glob.directoryOf(log, this::awaitHasFollowed),
+              skippedCopies,
+              this::reportGap);
     } catch (NoSuchFileException directoryRemoved) {
+      return;
+    } catch (AccessDeniedException denied) {
+      reportUnreadable(log, denied);
       return;
     }
     shippers.put(log, shipper);
@@ -204,7 +230,7 @@ public final class LogFollower implements Closeable {
   private void closeIfIdle(Path log) throws IOException, InterruptedException {
     LogShipper shipper = Objects.requireNonNull(shippers.get(log));
     // A file that is no longer found, but still exists, may still be written.
-    if (shipper.isIdle() && Files.notExists(log)) {
+    if (Files.notExists(log) && shipper.isIdle()) {
       if (shipper.equals(incomplete)) {
         shipper.endLine();
         incomplete = null;
@@ -230,6 +256,33 @@ public final class LogFollower implements Closeable {
       followedEarlier.put(log, followed);
     }
     return followed;
+  }
+
+  /** Waits out an outage, because a poll cannot be repeated as a search can. */
+  private boolean awaitHasFollowed(Path log) throws IOException {
+    while (true) {
+      try {
+        return hasFollowed(log);
+      } catch (OnceFsException failed) {
+        try {
+          shipment.awaitRetry(failed);
+        } catch (InterruptedException interrupted) {
+          Thread.currentThread().interrupt();
+          throw failed;
+        }
+      }
+    }
+  }
+
+  /** Reports a log of a pattern once. A plain path fails instead. */
+  private void reportUnreadable(Path log, AccessDeniedException denied)
+      throws AccessDeniedException {
+    if (!glob.isPattern()) {
+      throw denied;
+    }
+    if (reportedUnreadable.add(log)) {
+      reportGap(log + " is skipped while permission to read " + denied.getFile() + " is denied");
+    }
   }
 
   private void reportGap(String message) {

@@ -34,6 +34,14 @@ public final class LogGlob {
   /** Matches a name such as {@code app.1.log}; the groups spell {@code app.log}. */
   private static final Pattern NUMBERED = Pattern.compile("(.+)\\.\\d{1,5}(\\.[^.]+)");
 
+  /** Matches a name such as {@code syslog.1} or {@code node.1}, but no IP address. */
+  private static final Pattern NUMBER_AS_EXTENSION = Pattern.compile("(.*[^\\d.]\\d*)\\.\\d{1,5}");
+
+  private static final Pattern WITH_EXTENSION = Pattern.compile(".+\\.\\p{Alpha}[^.]*");
+  private static final Pattern NUMBER_STAMP = Pattern.compile("[._-]\\d+");
+  private static final Pattern OTHER_STAMP =
+      Pattern.compile("[._-](19|20)\\d\\d[._-]?\\d\\d[\\dT:._-]*|\\.old|\\.tmp");
+
   private final Path typed;
   private final List<Path> rotatedDirectories;
 
@@ -124,8 +132,13 @@ public final class LogGlob {
     return log.subpath(log.getNameCount() - components.size(), log.getNameCount());
   }
 
-  LogDirectory directoryOf(Path log) {
+  private LogDirectory directoryOf(Path log) {
     return new LogDirectory(log, rotatedDirectories);
+  }
+
+  /** Returns a log with its copies, which exclude the files that are logs themselves. */
+  LogDirectory directoryOf(Path log, History history) {
+    return new LogDirectory(log, rotatedDirectories, file -> isSeparateLog(file, history));
   }
 
   /** Whether this is a pattern that matches the name of the file. */
@@ -209,21 +222,48 @@ public final class LogGlob {
     String name = String.valueOf(file.getFileName());
     Compression compression = Compression.of(name);
     String plain = compression == null ? name : compression.stripExtension(name);
+    if (isSeparateLog(file.resolveSibling(plain), history)) {
+      return compression == null ? file : null;
+    }
     for (String candidate : LogDirectory.logNamesOf(plain)) {
       Path log = file.resolveSibling(candidate);
-      // Unlike app.log.1 or syslog.1, a file such as app-2027-01-31.log or worker-1 can be a log
-      // itself.
-      boolean certain =
-          plain.startsWith(candidate + ".")
-              || (plain.startsWith(candidate) && candidate.contains("."));
-      if (matchesName(log) && (certain || isLog(log, history))) {
+      if (matchesName(log) && (isCertainCopy(plain, candidate) || isLog(log, history))) {
         return logOf(log, history);
       }
     }
     return compression == null && matchesName(file) ? file : null;
   }
 
+  /** Whether a file that is named like a copy has been followed as a log, and so stays one. */
+  private boolean isSeparateLog(Path file, History history) throws IOException {
+    String name = String.valueOf(file.getFileName());
+    List<String> logs = LogDirectory.logNamesOf(name);
+    return matchesName(file)
+        && !logs.isEmpty()
+        && logs.stream().noneMatch(log -> isCertainCopy(name, log))
+        && history.knows(file);
+  }
+
+  /**
+   * Whether a name shows that the file is a copy, even if its log was never seen. Unlike {@code
+   * app.log.1}, a file such as {@code app-2027-01-31.log}, {@code node.1} or {@code 10.0.0.1} can
+   * be a log itself.
+   */
+  private static boolean isCertainCopy(String name, String log) {
+    if (!name.startsWith(log)) {
+      return false;
+    }
+    String stamp = name.substring(log.length());
+    return WITH_EXTENSION.matcher(log).matches()
+        ? NUMBER_STAMP.matcher(stamp).matches() || OTHER_STAMP.matcher(stamp).matches()
+        : stamp.startsWith(".") && OTHER_STAMP.matcher(stamp).matches();
+  }
+
   private boolean isAmbiguous(Path log, History history) throws IOException {
+    Matcher bare = NUMBER_AS_EXTENSION.matcher(String.valueOf(log.getFileName()));
+    if (bare.matches()) {
+      return matchesName(log.resolveSibling(bare.group(1))) && !history.knows(log);
+    }
     Matcher numbered = NUMBERED.matcher(String.valueOf(log.getFileName()));
     if (!numbered.matches()) {
       return false;

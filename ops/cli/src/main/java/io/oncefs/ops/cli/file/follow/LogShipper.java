@@ -103,6 +103,10 @@ final class LogShipper implements Closeable {
     return lines;
   }
 
+  Path log() {
+    return log.path();
+  }
+
   /** Appends the lines of the last poll. */
   AppendResult ship(byte[] lines) throws IOException, InterruptedException {
     return sender.append(reader.position().sequence(), lines);

@@ -20,6 +20,7 @@ public final class FileBuilder {
   private boolean overwrite;
   private NewFileSpec.@Nullable ContentAttribute contentAttribute;
   private @Nullable String temporaryPath;
+  private @Nullable Integer mode;
 
   FileBuilder(FileUploader uploader, String path) {
     this.uploader = uploader;
@@ -76,6 +77,15 @@ public final class FileBuilder {
   }
 
   /**
+   * Sets the mode, as in {@link OnceFs#chmod}, with which the file of a {@link #put} appears. The
+   * content then always goes to a temporary file, which is private while it is written.
+   */
+  public FileBuilder mode(int mode) {
+    this.mode = mode;
+    return this;
+  }
+
+  /**
    * Creates the file empty.
    *
    * @throws AlreadyExists if the path exists
@@ -114,6 +124,7 @@ public final class FileBuilder {
             new TreeMap<>(attributes),
             contentAttribute,
             overwrite,
-            temporaryPath));
+            temporaryPath,
+            mode));
   }
 }

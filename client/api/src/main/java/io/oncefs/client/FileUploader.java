@@ -106,7 +106,7 @@ final class FileUploader {
    */
   @Nullable FileInfo putSmall(NewFileSpec file, Slice content, @Nullable Condition condition)
       throws OnceFsException {
-    if (clock.nanos() - trySmallFromNanos < 0) {
+    if (file.mode() != null || clock.nanos() - trySmallFromNanos < 0) {
       return null;
     }
     List<Attribute> attributes = PropertyClient.checked(file.attributes());
@@ -151,7 +151,11 @@ final class FileUploader {
   /** Gives a new temporary file its content and its remaining attributes, and seals it. */
   void fill(NewFileSpec file, Temporary temporary, Slice head, InputStream rest)
       throws IOException {
-    temporaries.protect(temporary.path(), temporary.replaced());
+    if (file.mode() == null) {
+      temporaries.protect(temporary.path(), temporary.replaced());
+    } else {
+      temporaries.makePrivate(temporary.path());
+    }
     if (temporary.replaced() != null && !file.attributes().isEmpty()) {
       setAttributes(temporary, PropertyClient.checked(file.attributes()));
     }
@@ -212,8 +216,13 @@ final class FileUploader {
       FilePermissions above = wanted == null ? security.find(directory) : null;
       wanted = above == null ? wanted : new FilePermissions("", above.group(), NEW_FILE_MODE);
     }
+    Integer mode = file.mode();
     if (wanted != null) {
-      security.approximate(temporary.path(), wanted);
+      security.approximate(
+          temporary.path(),
+          mode == null ? wanted : new FilePermissions(wanted.owner(), wanted.group(), mode));
+    } else if (mode != null) {
+      security.setMode(temporary.path(), mode);
     }
     return editor.change(
         request ->

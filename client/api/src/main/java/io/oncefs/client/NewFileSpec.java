@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param contentAttribute null if there is none
  * @param temporaryPath null for a random name beside the file
+ * @param mode null for the default mode, or that of the replaced file
  */
 record NewFileSpec(
     String path,
@@ -18,7 +19,8 @@ record NewFileSpec(
     Map<String, byte[]> attributes,
     @Nullable ContentAttribute contentAttribute,
     boolean overwrite,
-    @Nullable String temporaryPath) {
+    @Nullable String temporaryPath,
+    @Nullable Integer mode) {
   /** An attribute whose value is known once the content has been read. */
   record ContentAttribute(String name, Supplier<byte[]> value) {
     Attribute get() throws OnceFsException {

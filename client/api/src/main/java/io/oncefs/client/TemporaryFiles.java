@@ -56,8 +56,12 @@ final class TemporaryFiles {
   void protect(String temporary, @Nullable FilePermissions limit) throws OnceFsException {
     FilePermissions fresh = limit == null ? null : security.find(temporary);
     if (limit != null && fresh != null && !fresh.limitedBy(limit).equals(fresh)) {
-      security.setMode(temporary, PRIVATE_FILE);
+      makePrivate(temporary);
     }
+  }
+
+  void makePrivate(String temporary) throws OnceFsException {
+    security.setMode(temporary, PRIVATE_FILE);
   }
 
   void discard(String temporary, Exception failed) {

@@ -84,9 +84,8 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     }
     OnceFs to = target.getFileSystem().client();
     try (InputStream in = from.open(file.id())) {
-      to.newFile(target.clientPath()).parents(false).overwrite(existing != null).put(in);
+      to.newFile(target.clientPath()).parents(false).overwrite(existing != null).mode(mode).put(in);
     }
-    to.chmod(target.clientPath(), mode);
   }
 
   void move() throws IOException {

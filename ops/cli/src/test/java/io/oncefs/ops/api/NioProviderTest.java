@@ -21,10 +21,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.FilePermissions;
+import io.oncefs.client.FileUpload;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.nio.OnceFsFileSystemProvider;
 import io.oncefs.ops.cli.SharedCluster;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -177,6 +179,10 @@ class NioProviderTest {
     URI alias = URI.create("oncefs://" + CLUSTER.masters().replace("127.0.0.1", "localhost"));
     try (FileSystem other = FileSystems.newFileSystem(alias, Map.of())) {
       Path same = other.getPath(file.toString());
+      fs.chmod(file.toString(), 0b110_100_000);
+      Path copy = Files.copy(file, same.resolveSibling("copy"));
+      assertEquals(0b110_100_000, fs.permissions(copy.toString()).mode());
+      Files.delete(copy);
       assertThrows(
           AtomicMoveNotSupportedException.class, () -> Files.move(file, same, ATOMIC_MOVE));
       assertThrows(FileSystemException.class, () -> Files.move(file, same, REPLACE_EXISTING));
@@ -246,5 +252,20 @@ class NioProviderTest {
     assertEquals("x", CLUSTER.read(file.toString()));
     assertThrows(ClosedChannelException.class, () -> out.write('y'));
     assertThrows(ClosedFileSystemException.class, () -> Files.size(file));
+  }
+
+  @Test
+  void anUploadWithAModeIsPrivateUntilItAppearsWithThatMode() throws IOException {
+    String path = file.toString();
+    for (int mode : List.of(0b110_100_100, 0b100_100_000)) {
+      try (FileUpload upload = fs.newFile(path).overwrite(true).mode(mode).upload()) {
+        upload.write(new ByteArrayInputStream(new byte[300_000]));
+        assertEquals(0b110_000_000, fs.permissions(upload.temporaryPath()).mode());
+        upload.publish();
+      }
+      assertEquals(mode, fs.permissions(path).mode());
+    }
+    fs.newFile(path).overwrite(true).mode(0b110_000_000).put(new ByteArrayInputStream(new byte[1]));
+    assertEquals(0b110_000_000, fs.permissions(path).mode());
   }
 }

@@ -408,4 +408,22 @@ class LifecycleTest {
         .map(MultipartUpload::key)
         .toList();
   }
+
+  @Test
+  void anEntryThatFailsDoesNotEndThePass() throws IOException {
+    createBucket("failing", "ann");
+    put("a/bad", 1, false);
+    put("a/good", 1, false);
+    put("b", 1, false);
+    setRules(ann, expireAllAfterADay());
+    now = now.plus(DAY.multipliedBy(3));
+    pass(
+        key -> {
+          if (key.equals("a/bad")) {
+            throw new IOException("injected");
+          }
+          return true;
+        });
+    assertEquals(Set.of("a/bad"), keys());
+  }
 }

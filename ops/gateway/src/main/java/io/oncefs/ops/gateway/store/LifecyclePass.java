@@ -1,7 +1,9 @@
 package io.oncefs.ops.gateway.store;
 
 import com.codahale.metrics.Counter;
+import io.oncefs.client.ClientClosed;
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.Interrupted;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
@@ -38,6 +40,7 @@ public final class LifecyclePass {
   private final Counter expired;
   private boolean withdrawn;
   private long denied;
+  private long failures;
 
   /**
    * Prepares a pass.
@@ -65,6 +68,9 @@ public final class LifecyclePass {
       for (Caller uploader : uploaders()) {
         abortUploads(uploader, bucket);
       }
+    }
+    if (failures > 0) {
+      LOG.warn("the lifecycle rules of {} failed for {} entries", bucket.bucket(), failures);
     }
     if (denied > 0) {
       LOG.warn(
@@ -101,6 +107,14 @@ public final class LifecyclePass {
         denied++;
       } catch (NotFound | NotADirectory deleted) {
         // A client or another gateway was faster.
+      } catch (Interrupted | ClientClosed stopping) {
+        throw stopping;
+      } catch (IOException failed) {
+        // This ends the pass if the cluster is unavailable, and not just this entry.
+        fs.stat("/");
+        if (failures++ == 0) {
+          LOG.warn("cannot apply the lifecycle rules to an entry of {}", object.bucket(), failed);
+        }
       }
     }
   }

@@ -108,6 +108,12 @@ public final class ReadChannel implements SeekableByteChannel {
     return Math.min(size(), file.shortestTruncation());
   }
 
+  /** Returns how often the file was truncated before it had its current {@link #size}. */
+  public long truncationCount() throws ClosedChannelException, OnceFsException {
+    var unused = size();
+    return file.truncationCount();
+  }
+
   /**
    * Opens a stream that reads ahead from an offset, as {@link OnceFs#open(String)} does. It ends at
    * a length that the file had while this channel was open, and is empty only if the file has no

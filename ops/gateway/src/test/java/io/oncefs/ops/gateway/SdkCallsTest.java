@@ -13,7 +13,9 @@ import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.ops.s3.Gateway;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -299,8 +301,7 @@ class SdkCallsTest {
                 .range("bytes=1-")
                 .ifMatch(etag)
                 .build();
-        if (etag.equals(current)
-            || (version.file == file && version.content.length() <= shortestCut)) {
+        if (version.file == file && version.content.length() <= shortestCut) {
           ResponseBytes<GetObjectResponse> got = s3.getObjectAsBytes(get);
           assertEquals(version.content.substring(1), got.asUtf8String(), "step " + step);
           assertEquals(etag, got.response().eTag());
@@ -584,5 +585,47 @@ class SdkCallsTest {
     assertEquals("BucketNotEmpty", errorOf(() -> s3.deleteBucket(it -> it.bucket(bucket))));
     s3.deleteObject(it -> it.bucket(bucket).key("made/"));
     s3.deleteBucket(it -> it.bucket(bucket));
+  }
+
+  @Test
+  void anEtagDoesNotValidateAFileThatWasRewrittenInPlace() throws IOException {
+    for (int size : List.of(4, 5 << 20)) {
+      String name = "k" + size;
+      String path = "/" + bucket + "/" + name;
+      fs.newFile(path).put(new ByteArrayInputStream(new byte[size]));
+      for (String letter : List.of("a", "b")) {
+        String old = s3.headObject(it -> it.bucket(bucket).key(name)).eTag();
+        fs.truncate(path, 0);
+        try (OutputStream out = fs.appender(path).open().outputStream()) {
+          out.write(letter.repeat(size).getBytes(UTF_8));
+        }
+        assertEquals(
+            "PreconditionFailed",
+            errorOf(
+                () ->
+                    s3.getObjectAsBytes(
+                        it -> it.bucket(bucket).key(name).range("bytes=2-3").ifMatch(old))));
+        assertEquals(
+            size,
+            s3.getObjectAsBytes(it -> it.bucket(bucket).key(name).ifNoneMatch(old))
+                .asByteArray()
+                .length);
+        String etag = s3.headObject(it -> it.bucket(bucket).key(name).ifNoneMatch(old)).eTag();
+        assertEquals(
+            etag, s3.listObjects(it -> it.bucket(bucket).prefix(name)).contents().get(0).eTag());
+        assertEquals(
+            letter.repeat(4),
+            s3.getObjectAsBytes(it -> it.bucket(bucket).key(name).range("bytes=0-3").ifMatch(etag))
+                .asUtf8String());
+      }
+    }
+  }
+
+  @Test
+  void aTreeThatWasCopiedLeavesNoKeyBehind() throws IOException {
+    fs.create("/" + bucket + "/t/sub/key");
+    fs.setAttribute("/" + bucket + "/t", "oncefs.copy", new byte[1]);
+    s3.deleteObject(it -> it.bucket(bucket).key("t/sub/key"));
+    assertEquals(List.of(), fs.list("/" + bucket));
   }
 }

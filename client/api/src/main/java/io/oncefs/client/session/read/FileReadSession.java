@@ -78,6 +78,11 @@ public final class FileReadSession {
     return source.chunks().truncations().unchangedSince(0);
   }
 
+  /** Returns the number of truncations, as of the last {@link #length} or later. */
+  public long truncationCount() {
+    return source.chunks().truncations().count();
+  }
+
   public FileId file() {
     return source.chunks().file();
   }

@@ -61,13 +61,19 @@ final class ObjectReads {
     conditions.requireMatch(info);
     response.setHeader("ETag", info.digests().quotedEtag());
     response.setDateHeader("Last-Modified", info.modified().toEpochMilli());
-    if (conditions.isNotModified(info)) {
+    if (conditions.isNotModified(info) && !objects.isAmbiguous(conditions.ifNoneMatch(), info)) {
       throw new S3Error(Code.NotModified, "The object has not changed.");
     }
     ByteRange bytes;
     if (byPart) {
       bytes = selectPart(info, request.partNumber());
-    } else if (byRange && meetsIfRange(info)) {
+    } else if (byRange
+        && meetsIfRange(info)
+        && !objects.isAmbiguous(request.header("if-range"), info)) {
+      if (ByteRange.parse(range, info.size()).isPartOf(info.size())
+          && objects.isAmbiguous(conditions.ifMatch(), info)) {
+        throw Preconditions.failed();
+      }
       bytes = selectRange(info, opened.info(), range);
     } else {
       bytes = new ByteRange(0, info.size());

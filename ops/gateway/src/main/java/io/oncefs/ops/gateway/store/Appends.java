@@ -121,7 +121,8 @@ public final class Appends {
       Writers writers = open.get(new Key(caller, object), key -> new Writers());
       synchronized (writers) {
         try {
-          return Digests.derived(attempt(request, writers), offset + bytes.length);
+          return Digests.lookUp(
+              request.caller().fs(), attempt(request, writers), offset + bytes.length);
         } catch (WriterFenced | PreconditionFailed | AppenderStopped | NotFound | Moved raced) {
           writers.close();
         } catch (OnceFsException failed) {

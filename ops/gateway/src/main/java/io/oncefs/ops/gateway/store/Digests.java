@@ -3,8 +3,12 @@ package io.oncefs.ops.gateway.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.ReadChannel;
+import java.io.IOException;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,6 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record Digests(String etag, String algorithm, String checksum) {
   static final String ATTRIBUTE = ObjectInfo.PREFIX + "digests";
+
+  /**
+   * From this length on, clients download an object in ranges, and its derived ETag includes the
+   * number of truncations. That takes a lookup for each file, so listings cannot afford it for
+   * small ones.
+   */
+  private static final long COUNTED_LENGTH_MIN = 5 << 20;
 
   private static final Pattern STORED = Pattern.compile("([0-9a-f-]+) (\\w*) (\\S*)");
   private static final Pattern STORED_WITH_VERSION =
@@ -68,6 +79,33 @@ public record Digests(String etag, String algorithm, String checksum) {
         HexFormat.of().toHexDigits(id) + HexFormat.of().toHexDigits(length) + "-1", "", "");
   }
 
+  /** Like {@link #derived}, but distinguishes the contents that a large file had at one length. */
+  static Digests lookUp(OnceFs fs, long id, long length) throws IOException {
+    return derived(
+        length < COUNTED_LENGTH_MIN ? id : id ^ Long.reverse(rewrites(fs, id, length)), length);
+  }
+
+  /** Returns the number of truncations, or 0 if none was below this length. */
+  private static long rewrites(OnceFs fs, long id, long length) throws IOException {
+    try (ReadChannel channel = fs.channel(id)) {
+      return channel.untruncatedSize() < length ? channel.truncationCount() : 0;
+    } catch (NotFound | PermissionDenied unreadable) {
+      return 0;
+    }
+  }
+
+  /** Returns these digests, or for a derived ETag the result of {@link #lookUp}. */
+  Digests withTruncations(OnceFs fs, FileInfo file) throws IOException {
+    return areOfContent(file) || !file.lengthExact() ? this : lookUp(fs, file.id(), file.length());
+  }
+
+  /** Whether the file may have had this ETag with other content. */
+  boolean mayBeReused(OnceFs fs, FileInfo file) throws IOException {
+    return !areOfContent(file)
+        && file.length() < COUNTED_LENGTH_MIN
+        && rewrites(fs, file.id(), file.length()) > 0;
+  }
+
   /** Returns the ETag as a header has it. */
   public String quotedEtag() {
     return '"' + etag + '"';
@@ -85,7 +123,7 @@ public record Digests(String etag, String algorithm, String checksum) {
 
   /** Whether these were computed from the bytes of the file. */
   boolean areOfContent(FileInfo file) {
-    return !equals(derived(file.id(), file.length()));
+    return !etag.endsWith(HexFormat.of().toHexDigits(file.length()) + "-1");
   }
 
   /** Stores them with a file that no one else is changing. */

@@ -14,6 +14,7 @@ import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,10 @@ import java.util.Set;
 final class Directories {
   private static final String MARKER = ObjectInfo.PREFIX + "directory";
   private static final String IMPLICIT = ObjectInfo.PREFIX + "implicit";
+
+  /** The attribute with which {@code put -r} recognizes its own copy. It is no user's setting. */
+  private static final String TREE_COPY = "oncefs.copy";
+
   private static final int STICKY = Integer.parseInt("1000", 8);
   private static final int USUAL_MODE = Integer.parseInt("755", 8);
   private static final int NEW_FILE_MODE = Integer.parseInt("644", 8);
@@ -182,7 +187,7 @@ final class Directories {
 
   /** Whether a directory is a key. */
   boolean isKey(ObjectPath directory, boolean empty) throws OnceFsException {
-    Set<String> attributes = fs.attributes(directory.path()).keySet();
+    Set<String> attributes = attributeNames(directory);
     return empty
         ? !attributes.equals(Set.of(IMPLICIT))
             || hasSettings(directory, fs.permissions(directory.path()))
@@ -196,7 +201,7 @@ final class Directories {
   void markImplicit(ObjectPath directory) throws OnceFsException {
     try {
       for (ObjectPath each = directory; !each.isBucket(); each = each.parent()) {
-        Set<String> attributes = fs.attributes(each.path()).keySet();
+        Set<String> attributes = attributeNames(each);
         if (attributes.isEmpty() && isPlain(each) && maySetAttributes(each)) {
           fs.setAttribute(each.path(), IMPLICIT, new byte[0]);
         } else if (!attributes.equals(Set.of(IMPLICIT))) {
@@ -265,13 +270,19 @@ final class Directories {
 
   /** Whether the caller may remove a directory without losing something that was set on it. */
   private boolean isPlain(ObjectPath directory) throws OnceFsException {
-    if (!Set.of(IMPLICIT).containsAll(fs.attributes(directory.path()).keySet())) {
+    if (!Set.of(IMPLICIT).containsAll(attributeNames(directory))) {
       return false;
     }
     FilePermissions permissions = fs.permissions(directory.path());
     // Any user of a shared directory may have created it.
     return (permissions.mode() != USUAL_MODE || isOwn(permissions))
         && !hasSettings(directory, permissions);
+  }
+
+  private Set<String> attributeNames(ObjectPath directory) throws OnceFsException {
+    Set<String> names = new HashSet<>(fs.attributes(directory.path()).keySet());
+    names.remove(TREE_COPY);
+    return names;
   }
 
   private boolean isOwn(FilePermissions permissions) {

@@ -3,7 +3,6 @@ package io.oncefs.ops.gateway.store;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
-import io.oncefs.client.OnceFsException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -73,7 +72,7 @@ public record Listing(
   }
 
   private static Map<String, ObjectInfo> describe(OnceFs fs, Map<String, FileInfo> files)
-      throws OnceFsException {
+      throws IOException {
     Map<String, byte[]> digests =
         fs.attributeOfEach(files.values().stream().map(FileInfo::path).toList(), Digests.ATTRIBUTE);
     Map<String, ObjectInfo> objects = new LinkedHashMap<>();
@@ -82,7 +81,9 @@ public record Listing(
         FileInfo file =
             each.getValue().lengthExact() ? each.getValue() : fs.stat(each.getValue().id());
         objects.put(
-            each.getKey(), new ObjectInfo(file, Digests.of(file, digests.get(file.path()))));
+            each.getKey(),
+            new ObjectInfo(
+                file, Digests.of(file, digests.get(file.path())).withTruncations(fs, file)));
       } catch (NotFound deleted) {
         // It was deleted while its length was looked up.
       }

@@ -67,7 +67,8 @@ public final class ObjectStore {
         }
         // Stored digests name their file. Without them, the attributes may be of its successor.
         if (info.digests().areOfContent(file) || fs.stat(file.path()).id() == file.id()) {
-          return info;
+          return new ObjectInfo(
+              file, info.size(), info.digests().withTruncations(fs, file), info.attributes());
         }
       } catch (NotFound | NotADirectory deleted) {
         return null;
@@ -108,6 +109,16 @@ public final class ObjectStore {
           .findFirst()
           .orElse(info);
     }
+  }
+
+  /**
+   * Whether a conditional header names an ETag that this object may have had with other content.
+   */
+  public boolean isAmbiguous(@Nullable String etags, ObjectInfo info) throws IOException {
+    return etags != null
+        && !Preconditions.etagsIn(etags).contains("*")
+        && info.size() == info.file().length()
+        && info.digests().mayBeReused(fs, info.file());
   }
 
   /** Opens an object for reading. A directory has no channel. */
@@ -307,7 +318,8 @@ public final class ObjectStore {
             ObjectInfo.replaceHeaders(fs, staged, wanted);
           }
           publish(staged, to, conditions, limit == null ? List.of() : List.of(limit));
-          return new ObjectInfo(copy, known ? source.digests() : Digests.of(copy, null));
+          return new ObjectInfo(
+              copy, known ? source.digests() : Digests.of(copy, null).withTruncations(fs, copy));
         }
       } catch (IOException failed) {
         staging.discard(staged);

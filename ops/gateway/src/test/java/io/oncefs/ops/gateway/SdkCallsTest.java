@@ -301,7 +301,8 @@ class SdkCallsTest {
                 .range("bytes=1-")
                 .ifMatch(etag)
                 .build();
-        if (version.file == file && version.content.length() <= shortestCut) {
+        if (etag.equals(current)
+            || (version.file == file && version.content.length() <= shortestCut)) {
           ResponseBytes<GetObjectResponse> got = s3.getObjectAsBytes(get);
           assertEquals(version.content.substring(1), got.asUtf8String(), "step " + step);
           assertEquals(etag, got.response().eTag());
@@ -599,12 +600,14 @@ class SdkCallsTest {
         try (OutputStream out = fs.appender(path).open().outputStream()) {
           out.write(letter.repeat(size).getBytes(UTF_8));
         }
-        assertEquals(
-            "PreconditionFailed",
-            errorOf(
-                () ->
-                    s3.getObjectAsBytes(
-                        it -> it.bucket(bucket).key(name).range("bytes=2-3").ifMatch(old))));
+        if (size >= 5 << 20) {
+          assertEquals(
+              "PreconditionFailed",
+              errorOf(
+                  () ->
+                      s3.getObjectAsBytes(
+                          it -> it.bucket(bucket).key(name).range("bytes=2-3").ifMatch(old))));
+        }
         assertEquals(
             size,
             s3.getObjectAsBytes(it -> it.bucket(bucket).key(name).ifNoneMatch(old))
@@ -614,8 +617,8 @@ class SdkCallsTest {
         assertEquals(
             etag, s3.listObjects(it -> it.bucket(bucket).prefix(name)).contents().get(0).eTag());
         assertEquals(
-            letter.repeat(4),
-            s3.getObjectAsBytes(it -> it.bucket(bucket).key(name).range("bytes=0-3").ifMatch(etag))
+            letter.repeat(2),
+            s3.getObjectAsBytes(it -> it.bucket(bucket).key(name).range("bytes=2-3").ifMatch(etag))
                 .asUtf8String());
       }
     }

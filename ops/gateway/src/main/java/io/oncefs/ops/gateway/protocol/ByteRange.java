@@ -50,11 +50,6 @@ record ByteRange(long start, long end) {
     return new S3Error(Code.InvalidRange, "The object has " + size + " bytes.");
   }
 
-  /** Whether this range has some bytes of an object, but not all. */
-  boolean isPartOf(long size) {
-    return start < size && (start > 0 || end < size);
-  }
-
   long length() {
     return end - start;
   }

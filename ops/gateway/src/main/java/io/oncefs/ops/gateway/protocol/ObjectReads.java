@@ -70,10 +70,7 @@ final class ObjectReads {
     } else if (byRange
         && meetsIfRange(info)
         && !objects.isAmbiguous(request.header("if-range"), info)) {
-      if (ByteRange.parse(range, info.size()).isPartOf(info.size())
-          && objects.isAmbiguous(conditions.ifMatch(), info)) {
-        throw Preconditions.failed();
-      }
+
       bytes = selectRange(info, opened.info(), range);
     } else {
       bytes = new ByteRange(0, info.size());

@@ -50,10 +50,7 @@ final class PartWrites {
     if (range != null && !bytes.equals(bytes.within(info.size()))) {
       throw ByteRange.unsatisfiable(info.size());
     }
-    if (bytes.isPartOf(info.size())
-        && new ObjectStore(exchange.caller).isAmbiguous(conditions.ifMatch(), info)) {
-      throw Preconditions.failed();
-    }
+
     exchange.reserve(FileBlobStore.uploadBuffers(bytes.length()) + bytes.buffers());
     try (InputStream content = bytes.open(opened)) {
       uploads.addSource(upload, source);

@@ -59,14 +59,17 @@ class SimulationTest {
     }
   }
 
+  /** Most of a run with tiers is spent moving chunks, however few the edits are. */
+  private static int operationsOf(Workload workload) {
+    return workload == null ? OPERATIONS : workload == Workload.TIERS ? 10 : EDIT_OPERATIONS;
+  }
+
   private static Campaign run(Workload workload, int seeds, int repeated)
       throws InterruptedException {
     List<String> reports = new ArrayList<>();
     Campaign campaign =
         new Campaign(
-            seed ->
-                SimulationPlan.ofSeed(
-                    seed, workload, null, workload == null ? OPERATIONS : EDIT_OPERATIONS),
+            seed -> SimulationPlan.ofSeed(seed, workload, null, operationsOf(workload)),
             2,
             failed -> reports.add(failed.report()),
             progress -> {});

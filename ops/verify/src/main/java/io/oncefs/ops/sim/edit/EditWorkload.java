@@ -34,6 +34,9 @@ public class EditWorkload extends ActorWorkload {
       List.of(FileSystemModel.ROOT + "/plain", FileSystemModel.QUOTA_DIRECTORY);
   private static final int FILES_PER_DIRECTORY = 3;
 
+  /** Covers two scans, even on a slow clock. */
+  private static final long RETENTION_SCAN_NANOS = 5_000_000_000L;
+
   final FileSystemModel model;
 
   /** The tailers, which are stopped when the workload ends. */
@@ -82,6 +85,7 @@ public class EditWorkload extends ActorWorkload {
     for (String path : List.copyOf(model.byPath.subMap(FileSystemModel.ROOT, SNAPSHOTS).keySet())) {
       seal(client, path);
     }
+    run.stepFor(RETENTION_SCAN_NANOS, "retention to count the sealed tails");
   }
 
   /** Compares the settled cluster with the model, and runs the deferred checks. */
@@ -147,9 +151,17 @@ public class EditWorkload extends ActorWorkload {
       }
     }
     Retention retention = model.retentionOf(file);
-    if (retention != null) {
-      long allowed = retention.maxAgeMillis() > 0 ? 0 : retention.maxBytes() + 4 * file.chunkBytes;
-      model.require(length - file.firstOffset <= allowed, status, "is not trimmed to", retention);
+    if (retention != null && file.firstOffset < length) {
+      // Whole extents are dropped, and one that came from another file may exceed this file's chunk
+      // size.
+      MasterRequest first = new MasterRequest.ListChunks(status.file(), file.firstOffset, 1);
+      long firstEnd =
+          run.await(client.session().ask(first, MasterReply.Chunks.class), "the first extent")
+              .chunks()
+              .get(0)
+              .end();
+      boolean needed = retention.maxAgeMillis() == 0 && length - firstEnd < retention.maxBytes();
+      model.require(needed, status, "is not trimmed to", retention);
     }
   }
 

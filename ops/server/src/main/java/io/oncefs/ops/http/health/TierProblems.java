@@ -30,8 +30,7 @@ final class TierProblems {
                 each.damaged(),
                 Problem.UNHEALTHY,
                 tier + " has " + Counted.of(each.damaged(), "damaged or missing object"),
-                "find the files and objects with oncefs fsck /; then restore the objects in the"
-                    + " bucket, or delete the files"));
+                "restore the objects in the bucket, or delete their files; to find them: oncefs fsck /"));
       }
     }
     return problems;

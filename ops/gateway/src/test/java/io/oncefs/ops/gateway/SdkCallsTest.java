@@ -1,5 +1,6 @@
 package io.oncefs.ops.gateway;
 
+import io.oncefs.client.StoragePolicy;
 import static io.oncefs.ops.gateway.SdkClients.errorOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -630,5 +631,14 @@ class SdkCallsTest {
     fs.setAttribute("/" + bucket + "/t", "oncefs.copy", new byte[1]);
     s3.deleteObject(it -> it.bucket(bucket).key("t/sub/key"));
     assertEquals(List.of(), fs.list("/" + bucket));
+  }
+
+  @Test
+  void aDirectoryWithAStoragePolicyOutlivesItsLastKey() throws IOException {
+    String directory = "/" + bucket + "/logs";
+    fs.create(directory + "/key");
+    fs.setStoragePolicy(directory, StoragePolicy.REPLICATED);
+    s3.deleteObject(it -> it.bucket(bucket).key("logs/key"));
+    assertEquals(directory, fs.storagePolicy(directory).orElseThrow().path());
   }
 }

@@ -289,7 +289,7 @@ final class Directories {
     return !caller.secure() || permissions.owner().equals(caller.user());
   }
 
-  /** Whether a directory has its own quota, retention or mode. */
+  /** Whether a directory has its own quota, retention, storage policy or mode. */
   private boolean hasSettings(ObjectPath directory, FilePermissions permissions)
       throws OnceFsException {
     String path = directory.path();
@@ -299,7 +299,7 @@ final class Directories {
         return true;
       }
     }
-    return fs.quota(path).isPresent()
+    return fs.quota(path).isPresent() || fs.storagePolicy(path).filter(each -> each.path().equals(path)).isPresent()
         || fs.retention(path).filter(each -> each.path().equals(path)).isPresent();
   }
 }

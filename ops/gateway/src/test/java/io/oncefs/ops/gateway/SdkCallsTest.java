@@ -1,6 +1,5 @@
 package io.oncefs.ops.gateway;
 
-import io.oncefs.client.StoragePolicy;
 import static io.oncefs.ops.gateway.SdkClients.errorOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.StoragePolicy;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.s3.AccessKey;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One append that is four times the heap of its client, while a process is killed with {@code kill
  * -9}. Run it with {@code -Doncefs.test.large-mib=1024} for the full size.
  */
-@Tag("long")
+@Tag("full")
 class LargeAppendTest {
 
   private static final int MIB = Integer.getInteger("oncefs.test.large-mib", 160);

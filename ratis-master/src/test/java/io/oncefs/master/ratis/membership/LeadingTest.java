@@ -39,7 +39,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * voter.
  */
 @Timeout(60)
-@Tag("long")
+@Tag("full")
 class LeadingTest {
   private static final String SENDS = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
 

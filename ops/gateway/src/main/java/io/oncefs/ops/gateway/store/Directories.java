@@ -299,7 +299,8 @@ final class Directories {
         return true;
       }
     }
-    return fs.quota(path).isPresent() || fs.storagePolicy(path).filter(each -> each.path().equals(path)).isPresent()
+    return fs.quota(path).isPresent()
+        || fs.storagePolicy(path).filter(each -> each.path().equals(path)).isPresent()
         || fs.retention(path).filter(each -> each.path().equals(path)).isPresent();
   }
 }

@@ -31,9 +31,11 @@ import org.apache.flink.connector.file.src.reader.TextLineInputFormat;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.filesystem.rollingpolicies.DefaultRollingPolicy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs jobs on a MiniCluster, with their checkpoints and their output on OnceFS. */
+@Tag("full")
 class FileSinkTest {
   private static final int RECORDS = 10_000;
   private static final int RECORDS_PER_CHECKPOINT = 1_000;

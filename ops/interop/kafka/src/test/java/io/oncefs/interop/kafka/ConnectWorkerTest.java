@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the packaged connector in real workers, against a real broker. */
+@Tag("full")
 class ConnectWorkerTest {
   private static final int PARTITIONS = 8;
   private static final int RECORDS_PER_STAGE = 20_000;
@@ -58,7 +59,6 @@ class ConnectWorkerTest {
   }
 
   @Test
-  @Tag("full")
   void theFilesEqualTheTopicAfterEveryKindOfFailure() throws Exception {
     String name = settings.get("name");
     settings.putAll(Map.of("roll.bytes", "30000", "roll.ms", "8000", "retry.backoff.ms", "500"));
@@ -239,7 +239,6 @@ class ConnectWorkerTest {
    * drops the pending records of the other one.
    */
   @Test
-  @Tag("full")
   void aCooperativeRebalanceDuringARetryLosesNoRenamedRecord() throws Exception {
     List<String> topics = List.of("left", "right");
     settings.putAll(

@@ -30,7 +30,8 @@ final class TierProblems {
                 each.damaged(),
                 Problem.UNHEALTHY,
                 tier + " has " + Counted.of(each.damaged(), "damaged or missing object"),
-                "restore the objects in the bucket, or delete their files; to find them: oncefs fsck /"));
+                "restore the objects in the bucket, or delete their files; to find them: oncefs"
+                    + " fsck /"));
       }
     }
     return problems;

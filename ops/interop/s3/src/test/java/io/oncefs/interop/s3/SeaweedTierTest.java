@@ -47,6 +47,9 @@ class SeaweedTierTest {
   private static final int RECORDS_PER_WRITER = (int) (BYTES / RECORD_BYTES / WRITERS);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
+  /** Below three replicas of the smaller log, with room for the stores' own overhead. */
+  private static final long MAX_LEFT_ON_DISKS = 1L << 30;
+
   @TempDir private Path work;
   private LiveCluster cluster;
   private SeaweedFs store;
@@ -113,7 +116,7 @@ class SeaweedTierTest {
       followTheManual();
       long checksum = appendAndTail();
       until(() -> coldBytes(LOG) == BYTES);
-      until(() -> diskBytes() - emptyBytes < BYTES / 2);
+      until(() -> diskBytes() - emptyBytes < MAX_LEFT_ON_DISKS);
       System.out.printf(
           "%d MiB are cold; the disks hold %d MiB more than before%n",
           BYTES >> 20, (diskBytes() - emptyBytes) >> 20);

@@ -261,7 +261,12 @@ public final class Leader implements SealContext {
 
   /** Handles a chunkserver's report of completed orders. */
   public void onOrdersSettled(StoreId store, List<SettledOrder> orders) {
-    orders.forEach(each -> repairs.settled(store, each));
+    for (SettledOrder each : orders) {
+      repairs.settled(store, each);
+      if (each.kind() == SettledOrder.Kind.COPIED) {
+        suspects.onCopied(each.chunk(), store);
+      }
+    }
   }
 
   /**

@@ -37,7 +37,9 @@ final class QuiescenceCheck {
       Counts counts = Counts.of(view::rows);
       addIfAny(pending, counts.trashed() + counts.deletedTrees(), "deleted trees");
       // Replicas on a lost disk cannot be dropped until the masters are told that it is lost.
-      addIfAny(pending, cluster.hasLostDisks() ? 0 : counts.garbageCopies(), "copies to drop");
+      if (!cluster.hasLostDisks()) {
+        pending.addAll(drops(view::rows));
+      }
       addIfAny(pending, counts.arrivingCopies(), "copies to make");
       addIfAny(
           pending,
@@ -70,6 +72,13 @@ final class QuiescenceCheck {
     if (count > 0) {
       pending.add(count + " " + what);
     }
+  }
+
+  private static List<String> drops(RowSource rows) {
+    ChunkIndex index = new ChunkIndex(rows);
+    return Scans.keys(rows.rows(ChunkTables.GARBAGE).scan(null, null), UNLIMITED).stream()
+        .map(each -> each + " is still to be dropped: " + index.row(new ChunkId(each.chunk())))
+        .toList();
   }
 
   /** Lists the chunks with too few or too many valid replicas. */

@@ -87,6 +87,12 @@ class SimulationTest {
   }
 
   @Test
+  void aChunkNoLongerCountsAsDamagedOnceItHasNewReplicas() {
+    SimulationPlan plan = new SimulationPlan(Workload.TIERS, FaultMix.NETWORK, 10);
+    assertEquals(List.of(), new Simulation(518, plan).run().anomalies());
+  }
+
+  @Test
   void differentSeedsGiveDifferentRuns() {
     SimulationPlan plan = SimulationPlan.ofSeed(1, null, null, OPERATIONS);
     assertTrue(new Simulation(1, plan).run().trace() != new Simulation(2, plan).run().trace());

@@ -106,6 +106,17 @@ public final class SuspectReplicas {
     if (unrepairable.contains(chunk) && queue.size() >= RECHECK_QUEUED_MAX) {
       return;
     }
+    enqueue(chunk, store);
+  }
+
+  /** Checks a new replica of a chunk that had no intact one, because no report will follow. */
+  public void onCopied(ChunkId chunk, StoreId store) {
+    if (unrepairable.contains(chunk)) {
+      enqueue(chunk, store);
+    }
+  }
+
+  private void enqueue(ChunkId chunk, StoreId store) {
     Suspect suspect = new Suspect(chunk, store);
     if (proposer.isLeader() && !queue.add(suspect) && !(makeRoom() && queue.add(suspect))) {
       drop(store);

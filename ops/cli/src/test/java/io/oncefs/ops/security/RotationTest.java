@@ -113,7 +113,11 @@ class RotationTest {
 
   private static String health() throws Exception {
     return new AdminClient(credentials(CLUSTER.adminDirectory()))
-        .get(CLUSTER.servers.endpoints().get(0).http(), "/v1/cluster/health")
+        .getAsync(
+            CLUSTER.servers.endpoints().get(0).http(),
+            "/v1/cluster/health",
+            Duration.ofSeconds(SecureCluster.WAIT_SECONDS))
+        .reply()
         .body();
   }
 }

@@ -275,7 +275,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: prod, severity: warning}
             exp_annotations:
-              summary: Calls to the bucket of a tier fail.
+              summary: A tier or an erasure code cannot take chunks.
               runbook: ops/docs/monitoring.md#oncefstierfailing
       - {alertname: OnceFSTierFailing, eval_time: 60m, exp_alerts: []}
 
@@ -291,7 +291,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: prod, severity: critical}
             exp_annotations:
-              summary: An object in a tier is damaged or missing.
+              summary: An object in a tier or a stripe is damaged or missing.
               runbook: ops/docs/monitoring.md#oncefstierdamaged
       - {alertname: OnceFSTierDamaged, eval_time: 60m, exp_alerts: []}
 

@@ -124,7 +124,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Calls to the bucket of a tier fail."
+          summary: "A tier or an erasure code cannot take chunks."
           runbook: ops/docs/monitoring.md#oncefstierfailing
 
       - alert: OnceFSTierDamaged
@@ -133,7 +133,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "An object in a tier is damaged or missing."
+          summary: "An object in a tier or a stripe is damaged or missing."
           runbook: ops/docs/monitoring.md#oncefstierdamaged
 
       - alert: OnceFSTierBacklog

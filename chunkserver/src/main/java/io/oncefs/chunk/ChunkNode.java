@@ -24,7 +24,10 @@ import io.oncefs.chunk.maintenance.SealApplier;
 import io.oncefs.chunk.maintenance.SpaceReclaimer;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.tier.BucketClient;
+import io.oncefs.chunk.tier.FragmentClient;
+import io.oncefs.chunk.tier.FragmentReads;
 import io.oncefs.chunk.tier.ImageReads;
+import io.oncefs.chunk.tier.StripeRebuilder;
 import io.oncefs.chunk.tier.TierTasks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
@@ -97,6 +100,7 @@ public final class ChunkNode implements ChunkService {
   private final Scrubber scrubber;
   private final ImageReads images;
   private final TierTasks tierTasks;
+  private final StripeRebuilder rebuilder;
   private final Membership membership = new Membership();
   private final Consumer<String> onRejected;
   private volatile boolean registered;
@@ -114,6 +118,7 @@ public final class ChunkNode implements ChunkService {
       MasterCalls masters,
       ChunkStore store,
       BucketClient buckets,
+      FragmentClient fragmentClient,
       IntFunction<Committer> committers,
       NodeSettings settings,
       EngineMeter meter,
@@ -147,8 +152,10 @@ public final class ChunkNode implements ChunkService {
             new SealApplier(control, engine),
             settings.heartbeatNanos());
     this.reclaimer = new SpaceReclaimer(host, store);
+    FragmentReads fragments = new FragmentReads(fragmentClient, clock, this::reportDamage);
+    this.rebuilder = new StripeRebuilder(host, control, leader, fragments);
     ReplicaCopier copier =
-        new ReplicaCopier(control, host, calls, store, engine, settings.copies());
+        new ReplicaCopier(control, host, calls, store, engine, rebuilder, settings.copies());
     this.damageReporter = new DamageReporter(control, leader, store.store(), engine::request);
     this.scrubber = new Scrubber(host, store, settings.scrub(), damageReporter::damaged);
     this.commands =
@@ -161,9 +168,15 @@ public final class ChunkNode implements ChunkService {
             leader,
             store.cluster(),
             buckets,
+            fragments,
             settings.tiers(),
-            chunk -> leader.ask(new MasterRequest.ReportDamage(chunk, store.store()), noted -> {}));
-    this.tierTasks = new TierTasks(host, control, store, engine, buckets, settings.tiers());
+            chunk -> reportDamage(chunk, store.store()));
+    this.tierTasks =
+        new TierTasks(host, control, store, engine, buckets, calls, fragments, settings.tiers());
+  }
+
+  private void reportDamage(ChunkId chunk, StoreId holder) {
+    leader.ask(new MasterRequest.ReportDamage(chunk, holder), noted -> {});
   }
 
   /**
@@ -192,6 +205,8 @@ public final class ChunkNode implements ChunkService {
       // A master has just issued this id, and cannot be asked about it before it is published.
       chunkIdBound.observe(request.chunk().value());
       engine.request(request, answer);
+    } else if (request instanceof ChunkRequest.StoreFragment fragment) {
+      storeFragment(fragment, answer);
     } else if (request instanceof ChunkRequest.TierTask task) {
       tierTasks.handle(task, answer);
     } else if (request instanceof ListReplicas || chunkIdBound.isPlausible(request.chunk())) {
@@ -205,6 +220,21 @@ public final class ChunkNode implements ChunkService {
                   + request.chunk()
                   + " yet; try again shortly"));
     }
+  }
+
+  private void storeFragment(ChunkRequest.StoreFragment request, Consumer<ChunkReply> answer) {
+    // The masters cannot be asked about this id before the stripe is complete.
+    chunkIdBound.observe(request.chunk().value());
+    engine.copy(
+        request.chunk(),
+        request.frame(),
+        stored -> {
+          if (request.last() && stored instanceof ChunkReply.Vote vote) {
+            engine.finishCopy(request.chunk(), vote.prepared(), answer);
+          } else {
+            answer.accept(stored);
+          }
+        });
   }
 
   @Override
@@ -254,6 +284,7 @@ public final class ChunkNode implements ChunkService {
     control.execute(
         () -> {
           images.close();
+          rebuilder.close();
           tierTasks.close();
           control.close();
           engine.close(countDown);

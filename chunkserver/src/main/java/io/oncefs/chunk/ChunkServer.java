@@ -9,6 +9,7 @@ import io.oncefs.chunk.store.ChunkStoreProvider;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.chunk.tier.BucketClient;
+import io.oncefs.chunk.tier.FragmentClient;
 import io.oncefs.common.DescriptorBudget;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.rpc.ChunkService;
@@ -74,6 +75,7 @@ public final class ChunkServer implements AutoCloseable {
             masterCalls,
             store,
             buckets,
+            FragmentClient.over(chunkCalls),
             shard -> new DiskCommitter(host.newLoop("disk-" + shard), store),
             config.node(),
             new DropwizardMeter(metrics),

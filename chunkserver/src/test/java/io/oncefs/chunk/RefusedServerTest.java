@@ -71,6 +71,9 @@ class RefusedServerTest {
             (master, request, timeoutNanos, listener) -> onRequest(request, listener),
             opened,
             new MemoryBucket(),
+            (holder, read) -> {
+              throw new AssertionError("there are no fragments");
+            },
             shard -> new ImmediateCommitter(opened),
             NodeSettings.of(List.of("master"), "here:1"),
             EngineMeter.NONE,

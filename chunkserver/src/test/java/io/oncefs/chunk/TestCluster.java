@@ -160,6 +160,9 @@ final class TestCluster {
               network.masterCallsOf(address),
               store,
               new MemoryBucket(),
+              (holder, read) -> {
+                throw new AssertionError("there are no fragments");
+              },
               shard -> new SlowCommitter(this),
               settings,
               EngineMeter.NONE,

@@ -5,9 +5,11 @@ import io.oncefs.chunk.store.ReadFailed;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.common.ChunkId;
+import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkReply.ReplicaSummary;
 import io.oncefs.protocol.ChunkReply.Replicas;
 import io.oncefs.protocol.ChunkRequest.ListReplicas;
+import io.oncefs.protocol.Fragment;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,10 +49,12 @@ final class ReplicaPage {
   }
 
   private static ReplicaSummary summary(StoredReplica replica) {
+    ChunkDescription description = replica.description();
     return new ReplicaSummary(
         replica.chunk(),
         ChunkLoader.stateOf(replica.phase()),
         replica.prepared(),
-        replica.description() != null);
+        description != null,
+        description == null ? null : Fragment.of(description));
   }
 }

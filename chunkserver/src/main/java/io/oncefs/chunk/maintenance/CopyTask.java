@@ -13,6 +13,7 @@ import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ChunkRequest.FetchBatches;
 import io.oncefs.protocol.ChunkRequest.Inspect;
 import io.oncefs.protocol.ChunkRequest.Verify;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.MasterReply.CopyOrder;
 import io.oncefs.protocol.MasterRequest.SettledOrder.Kind;
 import io.oncefs.protocol.ReplicaLocation;
@@ -20,13 +21,15 @@ import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Copies one sealed replica. It resumes where the local copy ends, fetches batches from a valid
  * replica, and finally seals the copy at the logged position, which fails unless every batch was
- * right. After a failure it tries the next source, and after too many it gives up.
+ * right. After a failure it tries the next source, and after too many it gives up. A fragment has
+ * one more source, which is the rest of its stripe.
  */
 final class CopyTask {
   private static final Logger LOG = LoggerFactory.getLogger(CopyTask.class);
@@ -42,6 +45,7 @@ final class CopyTask {
   private final ChunkId chunk;
   private final Position sealedAt;
   private final List<ReplicaLocation> sources;
+  private final @Nullable Fragment fragment;
   private int source;
   private int failures;
   private int fetchBytes = Limits.READ_BYTES_MAX;
@@ -57,7 +61,8 @@ final class CopyTask {
             // This server can serve itself from the chunk's image.
             .filter(each -> !each.store().equals(self) || !order.chunk().tier().isEmpty())
             .toList();
-    this.source = firstSource;
+    this.fragment = Fragment.of(order.chunk().description());
+    this.source = fragment == null ? firstSource : 0;
   }
 
   CopyOrder order() {
@@ -77,7 +82,7 @@ final class CopyTask {
         local.state() == ReplicaState.ABSENT
             || (local.state() == ReplicaState.FENCED && local.description() == null);
     if (absent) {
-      fetch(0);
+      fetch(Position.ZERO);
     } else if (local.state() == ReplicaState.COPYING) {
       continueFrom(local.prepared());
     } else if (local.state() == ReplicaState.SEALED && local.prepared().equals(sealedAt)) {
@@ -91,14 +96,18 @@ final class CopyTask {
 
   private void continueFrom(Position at) {
     if (at.lsn() < sealedAt.lsn()) {
-      fetch(at.lsn());
+      fetch(at);
     } else {
       copier.engine().finishCopy(chunk, sealedAt, local(this::onSealed));
     }
   }
 
-  private void fetch(long fromLsn) {
-    if (sources.isEmpty() || sealedAt.lsn() == 0) {
+  private int sourceCount() {
+    return sources.size() + (fragment == null ? 0 : 1);
+  }
+
+  private void fetch(Position at) {
+    if (sourceCount() == 0 || sealedAt.lsn() == 0) {
       end(Kind.NOT_COPIED, "no source replica is available");
       return;
     }
@@ -107,12 +116,17 @@ final class CopyTask {
       return;
     }
     Consumer<ChunkReply> onFetched = onLoop(this::onFetched);
+    int next = Math.floorMod(source, sourceCount());
+    if (fragment != null && next == sources.size()) {
+      copier.rebuild(fragment, at, onFetched);
+      return;
+    }
     Consumer<ChunkReply> onTimeout = onLoop(this::onTimeout);
     copier
         .calls()
         .call(
-            sources.get(Math.floorMod(source, sources.size())).destination(),
-            new FetchBatches(chunk, sealedAt, fromLsn, fetchBytes),
+            sources.get(next).destination(),
+            new FetchBatches(chunk, sealedAt, at.lsn(), fetchBytes),
             FETCH_TIMEOUT_NANOS,
             CallListener.of(
                 onFetched,
@@ -179,7 +193,7 @@ final class CopyTask {
     LOG.debug("copying {}: {}", chunk, reason);
     source++;
     failures++;
-    if (failures >= ROUNDS_MAX * sources.size()) {
+    if (failures >= ROUNDS_MAX * sourceCount()) {
       end(Kind.NOT_COPIED, reason);
       return;
     }

@@ -5,8 +5,11 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreFailed;
 import io.oncefs.common.CopySpace;
 import io.oncefs.common.Position;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.MasterReply.CopyOrder;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
+import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
@@ -30,6 +33,7 @@ public final class ReplicaCopier {
   private final ChunkCalls calls;
   private final ChunkStore store;
   private final Engine engine;
+  private final FragmentRebuilder rebuilder;
   private final CopySettings settings;
   private final Map<Long, CopyOrder> waiting = new LinkedHashMap<>();
   private final Map<Long, CopyTask> running = new LinkedHashMap<>();
@@ -42,12 +46,14 @@ public final class ReplicaCopier {
       ChunkCalls calls,
       ChunkStore store,
       Engine engine,
+      FragmentRebuilder rebuilder,
       CopySettings settings) {
     this.loop = loop;
     this.host = host;
     this.calls = calls;
     this.store = store;
     this.engine = engine;
+    this.rebuilder = rebuilder;
     this.settings = settings;
     this.nextStepNanos = host.clock().nanos();
   }
@@ -121,6 +127,12 @@ public final class ReplicaCopier {
       host.faults().fatal("cannot read the store's disk usage", failed);
       return false;
     }
+  }
+
+  /** Decodes the next frame of a fragment for this store. */
+  void rebuild(Fragment fragment, Position at, Consumer<ChunkReply> answer) {
+    rebuilder.next(
+        fragment, at, new ReplicaLocation(store.store(), store.generation(), ""), answer);
   }
 
   EventLoop loop() {

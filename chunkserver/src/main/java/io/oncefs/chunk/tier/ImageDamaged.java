@@ -9,12 +9,14 @@ final class ImageDamaged extends IOException {
 
   ImageDamaged(ImageLocation image, String problem) {
     super(
-        "the object "
-            + image.id().name()
-            + " of "
-            + image.id().chunk()
-            + " in tier "
-            + image.tier().name()
+        (image.tier().isCode()
+                ? "the " + image.tier().name() + " stripe of " + image.id().chunk()
+                : "the object "
+                    + image.id().name()
+                    + " of "
+                    + image.id().chunk()
+                    + " in tier "
+                    + image.tier().name())
             + " "
             + problem);
   }

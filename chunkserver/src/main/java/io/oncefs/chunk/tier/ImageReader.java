@@ -2,13 +2,13 @@ package io.oncefs.chunk.tier;
 
 import io.oncefs.chunk.engine.DigestVerifier;
 import io.oncefs.chunk.engine.RecordPage;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Batches;
 import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.ImageFooter;
 import io.oncefs.protocol.ImageFooter.Page;
@@ -21,10 +21,9 @@ import io.oncefs.wire.codec.MalformedMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 
-/**
- * Reads one image from its bucket. It checks every section against its checksum before it uses it.
- */
+/** Reads one image. It checks every section against its checksum before it uses it. */
 final class ImageReader {
   /**
    * The first download takes this much from the end of the image, which usually includes the
@@ -47,6 +46,22 @@ final class ImageReader {
     this.source = source;
     this.cache = cache;
     this.footer = cache.footer(image, this::readFooter);
+  }
+
+  /**
+   * Opens an image with an empty cache, so that the bytes come from the source.
+   *
+   * @param throttle waits until this many bytes may be transferred
+   */
+  static ImageReader uncached(ImageLocation image, Source source, IntConsumer throttle)
+      throws IOException {
+    return new ImageReader(
+        image,
+        (offset, length) -> {
+          throttle.accept(length);
+          return source.get(offset, length);
+        },
+        new ImageCache(2L * Limits.READ_BYTES_MAX));
   }
 
   private ImageFooter readFooter() throws IOException {
@@ -159,11 +174,7 @@ final class ImageReader {
           || !frame.batches().stream().allMatch(DigestVerifier::bytesMatch)) {
         throw new ImageDamaged(image, "does not match its records after " + at);
       }
-      FirstBatch first = frame.first();
-      at = first == null ? at : first.after(at);
-      for (Batch each : frame.batches()) {
-        at = each.after(at);
-      }
+      at = frame.end();
     }
     if (!at.equals(footer.sealedAt())) {
       throw new ImageDamaged(image, "does not match the digest of its seal");

@@ -40,6 +40,7 @@ public final class ImageReads {
 
   private final ClusterId cluster;
   private final BucketClient buckets;
+  private final FragmentReads fragments;
   private final EventLoop loop;
   private final ImageLocator locator;
   private final ImageCache cache;
@@ -56,10 +57,12 @@ public final class ImageReads {
       LeaderClient leader,
       ClusterId cluster,
       BucketClient buckets,
+      FragmentReads fragments,
       TierSettings settings,
       Consumer<ChunkId> onDamage) {
     this.cluster = cluster;
     this.buckets = buckets;
+    this.fragments = fragments;
     this.loop = loop;
     this.locator = new ImageLocator(loop, leader);
     this.cache = new ImageCache(settings.cacheBytes());
@@ -173,13 +176,16 @@ public final class ImageReads {
 
     private void run() {
       String key = ImageFormat.key(cluster, image.id());
+      StripeReader stripe = image.tier().isCode() ? new StripeReader(image, fragments) : null;
+      ImageReader.Source source =
+          stripe != null
+              ? stripe
+              : (offset, length) -> buckets.get(image.tier(), key, offset, length);
       try {
-        reply(
-            serve(
-                new ImageReader(
-                    image,
-                    (offset, length) -> buckets.get(image.tier(), key, offset, length),
-                    cache)));
+        reply(serve(new ImageReader(image, source, cache)));
+        if (stripe != null && stripe.isDegraded()) {
+          locator.forget(request.chunk());
+        }
       } catch (ImageDamaged damaged) {
         locator.forget(request.chunk());
         locator.locate(request.chunk(), current -> onDamaged(damaged, current));

@@ -167,6 +167,22 @@ final class ImageWriter implements BucketClient.Content {
 
   @Override
   public Slice read(long offset) throws IOException {
+    return read(offset, blockBytes);
+  }
+
+  /** Returns exactly this range, with zeros beyond the end of the image. */
+  Slice readPadded(long offset, int count) throws IOException {
+    byte[] bytes = new byte[count];
+    for (int done = 0; done < count && offset + done < length; ) {
+      Slice piece = read(offset + done, count - done);
+      int used = Math.min(piece.length(), count - done);
+      piece.slice(0, used).copyTo(bytes, done);
+      done += used;
+    }
+    return Slice.of(bytes);
+  }
+
+  private Slice read(long offset, int payloadMax) throws IOException {
     Map.Entry<Long, Part> part = parts.floorEntry(offset);
     if (part != null) {
       return BucketClient.Content.of(part.getValue().bytes()).read(offset - part.getKey());
@@ -174,7 +190,7 @@ final class ImageWriter implements BucketClient.Content {
     return replicas.read(
         chunk,
         store -> {
-          Slice bytes = store.read(chunk, offset, end.length(), blockBytes);
+          Slice bytes = store.read(chunk, offset, end.length(), payloadMax);
           return bytes.length() == 0 ? null : bytes;
         });
   }

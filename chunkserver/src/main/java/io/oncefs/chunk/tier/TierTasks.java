@@ -22,6 +22,7 @@ import io.oncefs.protocol.ChunkRequest.VerifyImage;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
@@ -37,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the masters' tasks in the buckets of tiers. A task may outlast a call, so a caller is
- * told that it is in progress, and the result is kept briefly for the next call. Thread-safe.
+ * Carries out the masters' tasks in tiers. A task may outlast a call, so a caller is told that it
+ * is in progress, and the result is kept briefly for the next call. Thread-safe.
  */
 public final class TierTasks {
   private static final Logger LOG = LoggerFactory.getLogger(TierTasks.class);
@@ -54,6 +55,8 @@ public final class TierTasks {
   private final EventLoop loop;
   private final TierSettings settings;
   private final LocalReplicas replicas;
+  private final FragmentReads fragments;
+  private final StripeTasks stripes;
 
   /** Transfers have their own threads, so that they do not delay listings and probes. */
   private final Workers transfers;
@@ -68,7 +71,8 @@ public final class TierTasks {
     private @Nullable ChunkReply result;
   }
 
-  private interface Work {
+  /** A step of a task, which may block. */
+  interface Work {
     void run() throws IOException;
   }
 
@@ -78,6 +82,8 @@ public final class TierTasks {
       ChunkStore store,
       Engine engine,
       BucketClient buckets,
+      ChunkCalls calls,
+      FragmentReads fragments,
       TierSettings settings) {
     this.cluster = store.cluster();
     this.self = store.store();
@@ -86,6 +92,9 @@ public final class TierTasks {
     this.loop = loop;
     this.settings = settings;
     this.replicas = new LocalReplicas(store);
+    this.fragments = fragments;
+    this.stripes =
+        new StripeTasks(replicas, calls, fragments, buckets::throttle, settings.blockBytes());
     this.transfers = new Workers(host, "tier-transfer", THREADS, QUEUED_MAX);
     this.others = new Workers(host, "tier-task", THREADS, QUEUED_MAX);
   }
@@ -119,7 +128,10 @@ public final class TierTasks {
 
   private void submit(TierTask task, Work work) {
     boolean transfer =
-        task instanceof UploadImage || task instanceof VerifyImage || task instanceof RecallImage;
+        task instanceof UploadImage
+            || task instanceof VerifyImage
+            || task instanceof RecallImage
+            || task instanceof ChunkRequest.StripeTask;
     boolean accepted =
         (transfer ? transfers : others)
             .submit(
@@ -162,8 +174,25 @@ public final class TierTasks {
         });
   }
 
+  private StripeTasks.Progress progressOf(TierTask task) {
+    return new StripeTasks.Progress() {
+      @Override
+      public void submit(Work step) {
+        TierTasks.this.submit(task, step);
+      }
+
+      @Override
+      public void finish(ChunkReply result) {
+        TierTasks.this.finish(task, result);
+      }
+    };
+  }
+
   private void run(TierTask task) throws IOException {
-    if (task instanceof RecallImage recall) {
+    if (task instanceof ChunkRequest.StripeTask stripe) {
+      stripes.run(stripe, progressOf(task));
+      return;
+    } else if (task instanceof RecallImage recall) {
       ImageReader reader = open(recall.image());
       reader.verify();
       engine.request(
@@ -190,16 +219,14 @@ public final class TierTasks {
     finish(task, result);
   }
 
-  /** Opens an image with an empty cache, so that the bytes come from the bucket. */
   private ImageReader open(ImageLocation image) throws IOException {
     String key = ImageFormat.key(cluster, image.id());
-    return new ImageReader(
+    return ImageReader.uncached(
         image,
-        (offset, length) -> {
-          buckets.throttle(length);
-          return buckets.get(image.tier(), key, offset, length);
-        },
-        new ImageCache(2L * Limits.READ_BYTES_MAX));
+        image.tier().isCode()
+            ? new StripeReader(image, fragments)
+            : (offset, length) -> buckets.get(image.tier(), key, offset, length),
+        buckets::throttle);
   }
 
   private Images list(ListImages request) throws IOException {

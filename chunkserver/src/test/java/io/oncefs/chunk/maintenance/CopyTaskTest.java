@@ -106,6 +106,7 @@ class CopyTaskTest {
                 calls.add(new Call(to, (FetchBatches) request, listener)),
             store,
             engine,
+            null,
             SLOW);
     copier.onFinished(settled::add);
   }

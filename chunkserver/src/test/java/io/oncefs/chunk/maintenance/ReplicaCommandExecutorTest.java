@@ -61,7 +61,7 @@ class ReplicaCommandExecutorTest {
           EngineMeter.NONE,
           EngineSettings.DEFAULT);
   private final ReplicaCopier copier =
-      new ReplicaCopier(loop, host, null, store, engine, CopySettings.DEFAULT);
+      new ReplicaCopier(loop, host, null, store, engine, null, CopySettings.DEFAULT);
 
   /** The results that were reported to the master. */
   private final List<SettledOrder> settled = new ArrayList<>();

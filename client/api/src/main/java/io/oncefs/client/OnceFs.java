@@ -3,6 +3,8 @@ package io.oncefs.client;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.SetModified;
@@ -649,7 +651,17 @@ public final class OnceFs implements AutoCloseable {
    * @throws UpgradeRequired below feature level 5
    */
   public void setStoragePolicy(String path, StoragePolicy policy) throws OnceFsException {
-    properties.setPolicy(path, policy);
+    try {
+      properties.setPolicy(path, policy);
+    } catch (InvalidArgument refused) {
+      // Masters of feature level 5 take a code for an unknown tier.
+      if (ErasureCode.named(policy.tier()) != null && featureLevel() < FeatureLevel.V6.number()) {
+        throw new UpgradeRequired(
+            "erasure coding needs feature level 6; upgrade all servers, and run `oncefs"
+                + " feature-level raise`");
+      }
+      throw refused;
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.oncefs.client;
 
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.Tier;
 import java.time.Duration;
 import java.util.Objects;
@@ -8,8 +9,8 @@ import java.util.Objects;
  * Says where the sealed chunks of a file are stored. Readers and writers notice no difference,
  * except in speed.
  *
- * @param tier the name of a tier that an administrator has defined, or {@code "replicated"} for the
- *     chunkservers
+ * @param tier the name of a tier that an administrator has defined, an erasure code such as {@code
+ *     "6+3"}, or {@code "replicated"}
  * @param after how long after its seal a chunk moves to the tier
  */
 public record StoragePolicy(String tier, Duration after) {
@@ -20,5 +21,17 @@ public record StoragePolicy(String tier, Duration after) {
   public StoragePolicy {
     Objects.requireNonNull(tier, "tier");
     Objects.requireNonNull(after, "after");
+  }
+
+  /**
+   * Returns a policy that erasure codes chunks on the chunkservers. The codes are 3+2, 6+3 and
+   * 10+4.
+   *
+   * @param data the number of fragments that a chunk is cut into
+   * @param parity the number of further fragments, which is also how many may be lost
+   * @param after how long after its seal a chunk is coded
+   */
+  public static StoragePolicy erasureCoded(int data, int parity, Duration after) {
+    return new StoragePolicy(new ErasureCode(data, parity).name(), after);
   }
 }

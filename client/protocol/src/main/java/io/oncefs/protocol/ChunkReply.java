@@ -182,6 +182,15 @@ public sealed interface ChunkReply {
     public Batches {
       batches = List.copyOf(batches);
     }
+
+    /** Returns the position after the last batch. */
+    public Position end() {
+      Position at = first == null ? before : first.after(before);
+      for (Batch each : batches) {
+        at = each.after(at);
+      }
+      return at;
+    }
   }
 
   /**
@@ -197,6 +206,9 @@ public sealed interface ChunkReply {
 
   /** An image in a bucket, with the size of its object. */
   record StoredImage(ImageId id, long bytes) {}
+
+  /** Answers {@code EncodeImage} and {@code RecoverStripe}. */
+  record Stripe(ImageLocation image) implements ChunkReply {}
 
   /** Answers {@code Inspect}. */
   record Inspected(
@@ -215,8 +227,18 @@ public sealed interface ChunkReply {
    *
    * @param described whether the server has the chunk's description. If not, it has only a fence or
    *     a seal.
+   * @param fragment null unless the chunk is a fragment
    */
-  record ReplicaSummary(ChunkId chunk, ReplicaState state, Position prepared, boolean described) {}
+  record ReplicaSummary(
+      ChunkId chunk,
+      ReplicaState state,
+      Position prepared,
+      boolean described,
+      @Nullable Fragment fragment) {
+    public ReplicaSummary(ChunkId chunk, ReplicaState state, Position prepared, boolean described) {
+      this(chunk, state, prepared, described, null);
+    }
+  }
 
   /** The state of a replica. A fence and a seal are durable, and are never undone. */
   enum ReplicaState {

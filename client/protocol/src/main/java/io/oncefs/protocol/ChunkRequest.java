@@ -338,7 +338,7 @@ public sealed interface ChunkRequest {
    *     acknowledgement or the primary; 0 if none
    * @param waitMillis how long to wait for bytes if there are none at {@code offset} yet
    */
-  @SentBy(CLIENT)
+  @SentBy({CLIENT, CHUNKSERVER})
   record Read(ChunkId chunk, long offset, int max, long provenLength, int waitMillis)
       implements ChunkRequest {
     @Override
@@ -400,8 +400,9 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * A task in a tier's bucket. While it runs, the reply is {@code IN_HAND}, and the caller repeats
-   * the request. A refusal has the detail {@link #BUCKET_FAILED} if a call to the bucket failed.
+   * A task in a tier. While it runs, the reply is {@code IN_HAND}, and the caller repeats the
+   * request. A refusal has the detail {@link #BUCKET_FAILED} if a call to the bucket, or to the
+   * holder of a fragment, failed.
    */
   sealed interface TierTask extends ChunkRequest {
     long BUCKET_FAILED = 1;
@@ -484,6 +485,59 @@ public sealed interface ChunkRequest {
   record DeleteImages(Tier tier, List<ImageId> ids) implements TierTask {
     public DeleteImages {
       ids = List.copyOf(ids);
+    }
+  }
+
+  /** A task on the fragments of an erasure-coded image. */
+  sealed interface StripeTask extends TierTask {
+    ImageLocation image();
+
+    @Override
+    default Tier tier() {
+      return image().tier();
+    }
+
+    @Override
+    default ChunkId chunk() {
+      return image().id().chunk();
+    }
+  }
+
+  /**
+   * Asks a valid replica to code its image, and to store each fragment on the one store that is
+   * named for it. The reply is {@link ChunkReply.Stripe}, which adds the image's size and the
+   * fragments' seals.
+   */
+  @SentBy(MASTER)
+  record EncodeImage(ImageLocation image) implements StripeTask {}
+
+  /**
+   * Asks a server to read every fragment, and to compare the data with the seal and with the
+   * parity. The reply is {@code Done} or {@code CORRUPT}. Unlike {@link VerifyImage}, it tolerates
+   * no loss.
+   */
+  @SentBy(MASTER)
+  record VerifyStripe(ImageLocation image) implements StripeTask {}
+
+  /**
+   * Asks a server to verify an image that restored masters have found, and to compute the seals of
+   * its missing fragments. The reply is {@link ChunkReply.Stripe} or {@code CORRUPT}.
+   */
+  @SentBy(MASTER)
+  record RecoverStripe(ImageLocation image) implements StripeTask {}
+
+  /**
+   * Asks a server to store the next frame of a new fragment. The reply is {@link ChunkReply.Vote},
+   * or {@code Done} for the last frame.
+   *
+   * @param last whether the fragment is complete with this frame, and must be sealed
+   */
+  @SentBy(CHUNKSERVER)
+  record StoreFragment(ChunkId chunk, ChunkReply.Batches frame, boolean last)
+      implements ChunkRequest {
+    @Override
+    public Lane lane() {
+      return Lane.READ;
     }
   }
 }

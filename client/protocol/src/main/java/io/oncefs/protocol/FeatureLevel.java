@@ -16,11 +16,13 @@ public enum FeatureLevel {
   V3,
   /** Adds small transactions and small files. */
   V4,
-  /** Adds tiers, storage policies and chunk images. The newest level of version 0.2.0. */
-  V5;
+  /** Adds tiers, storage policies and chunk images. */
+  V5,
+  /** Adds erasure coding. The newest level of version 0.2.0. */
+  V6;
 
   /** The newest level that this build supports. */
-  public static final FeatureLevel LATEST = V5;
+  public static final FeatureLevel LATEST = V6;
 
   /** What a server of version 0.1.0 reports as its newest level. */
   public static final int NOT_REPORTED = 0;

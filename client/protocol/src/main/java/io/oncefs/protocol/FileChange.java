@@ -181,7 +181,9 @@ public sealed interface FileChange extends MasterRequest.Change {
       implements FileChange {
     @Override
     public FeatureLevel level() {
-      return FeatureLevel.V5;
+      return policy != null && ErasureCode.named(policy.tier()) != null
+          ? FeatureLevel.V6
+          : FeatureLevel.V5;
     }
   }
 

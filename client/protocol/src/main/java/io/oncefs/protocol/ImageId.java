@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Identifies one object that holds the image of a sealed chunk.
  *
  * @param attempt the number of the upload. It is never reused, so a late delete cannot hit a newer
- *     object.
+ *     object. For an erasure-coded image, it is the chunk id of the first fragment.
  */
 public record ImageId(ChunkId chunk, long attempt) {
   private static final Pattern NAME = Pattern.compile("([0-7][0-9a-f]{15})-([0-7][0-9a-f]{15})");

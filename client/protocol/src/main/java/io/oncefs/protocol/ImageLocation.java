@@ -1,11 +1,38 @@
 package io.oncefs.protocol;
 
 import io.oncefs.common.Position;
+import java.util.List;
+import java.util.Objects;
 
 /**
  * Says where the image of a chunk is, and what it must contain.
  *
  * @param sealedAt the chunk's logged seal; {@link Position#ZERO} if restored masters do not know it
- * @param bytes the size of the object
+ * @param bytes the size of the image
+ * @param fragments its stripe, if the tier is an erasure code; otherwise empty
  */
-public record ImageLocation(Tier tier, ImageId id, Position sealedAt, long bytes) {}
+public record ImageLocation(
+    Tier tier, ImageId id, Position sealedAt, long bytes, List<FragmentLocation> fragments) {
+  public ImageLocation {
+    fragments = List.copyOf(fragments);
+  }
+
+  /** Creates the location of an object in a bucket. */
+  public ImageLocation(Tier tier, ImageId id, Position sealedAt, long bytes) {
+    this(tier, id, sealedAt, bytes, List.of());
+  }
+
+  public ImageLocation withFragments(List<FragmentLocation> stripe) {
+    return new ImageLocation(tier, id, sealedAt, bytes, stripe);
+  }
+
+  /** Returns the code of an image that must be erasure coded. */
+  public ErasureCode code() {
+    return Objects.requireNonNull(tier.code());
+  }
+
+  /** Returns a fragment of an image that must be erasure coded. */
+  public Fragment fragment(int index) {
+    return new Fragment(id, sealedAt, bytes, code(), index);
+  }
+}

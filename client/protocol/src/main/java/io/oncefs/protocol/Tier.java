@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A place in an S3-compatible bucket to which sealed chunks can move. It has no credentials: each
- * chunkserver finds those by the tier's name.
+ * chunkserver finds those by the tier's name. An {@link ErasureCode} counts as a tier too. It has
+ * the code's name, and no bucket.
  *
  * @param endpoint the URL of the object store; empty for Amazon S3
  * @param prefix what every key starts with; empty, or ending with a slash
@@ -17,7 +18,10 @@ public record Tier(
   /** The name of the storage class of chunks that are in no tier. */
   public static final String REPLICATED = "replicated";
 
-  /** The most tiers of a cluster. */
+  /** The {@link #minChunkBytes} of a code that was only named by a policy. */
+  public static final long MIN_CHUNK_BYTES_DEFAULT = 1 << 20;
+
+  /** The most tiers in buckets that a cluster may have. */
   public static final int COUNT_MAX = 16;
 
   public static final int NAME_LENGTH_MAX = 63;
@@ -31,12 +35,32 @@ public record Tier(
   private static final Pattern ENDPOINT =
       Pattern.compile("|https?://(?:[A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?");
 
+  /** Returns the tier of an erasure code. */
+  public static Tier of(ErasureCode code, long minChunkBytes) {
+    return new Tier(code.name(), "", "", "", "", minChunkBytes);
+  }
+
+  /** Returns its erasure code, or null if it is in a bucket. */
+  public @Nullable ErasureCode code() {
+    return ErasureCode.named(name);
+  }
+
+  public boolean isCode() {
+    return code() != null;
+  }
+
   /**
    * Says why the tier is invalid; null if it is valid. It repeats no value, because a URL may hold
    * a password.
    */
   public @Nullable String problem() {
-    if (Stream.of(endpoint, prefix).anyMatch(each -> each.length() > TEXT_BYTES_MAX)) {
+    if (minChunkBytes < 1) {
+      return "the minimum size of a tier's chunks is at least 1 byte";
+    } else if (isCode()) {
+      return Stream.of(endpoint, region, bucket, prefix).allMatch(String::isEmpty)
+          ? null
+          : "an erasure code has no bucket";
+    } else if (Stream.of(endpoint, prefix).anyMatch(each -> each.length() > TEXT_BYTES_MAX)) {
       return "an endpoint or a prefix has at most " + TEXT_BYTES_MAX + " characters";
     } else if (!NAME.matcher(name).matches()
         || name.length() > NAME_LENGTH_MAX
@@ -54,11 +78,11 @@ public record Tier(
     } else if (!PREFIX.matcher(prefix).matches()) {
       return "a prefix has names of letters, digits and . _ = -, each followed by one slash";
     }
-    return minChunkBytes < 1 ? "the minimum size of a tier's chunks is at least 1 byte" : null;
+    return null;
   }
 
-  /** Returns the bucket and the prefix as an {@code s3://} URL. */
+  /** Returns the bucket and the prefix as an {@code s3://} URL. It is empty for an erasure code. */
   public String url() {
-    return "s3://" + bucket + "/" + prefix;
+    return isCode() ? "" : "s3://" + bucket + "/" + prefix;
   }
 }

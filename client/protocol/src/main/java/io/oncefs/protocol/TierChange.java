@@ -13,7 +13,12 @@ public sealed interface TierChange extends MasterRequest.Change {
    * Defines or changes a tier, once every live chunkserver has shown that it can use the bucket.
    */
   @SentBy(ADMIN)
-  record SetTier(RequestId request, Tier tier) implements TierChange {}
+  record SetTier(RequestId request, Tier tier) implements TierChange {
+    @Override
+    public FeatureLevel level() {
+      return tier.isCode() ? FeatureLevel.V6 : FeatureLevel.V5;
+    }
+  }
 
   /**
    * Removes a tier that holds no chunk, and that no policy names.

@@ -140,7 +140,7 @@ public final class SampleMessages {
 
   public static List<ChunkReply> chunkReplies() {
     List<ChunkReply> all = new ArrayList<>();
-    all.add(SampleTierMessages.images());
+    all.addAll(SampleTierMessages.results());
     Refused full = new Refused(Refused.Code.OVERLOADED, 0, "");
     List<AppendOutcome> outcomes =
         Arrays.stream(AppendOutcome.Kind.values())

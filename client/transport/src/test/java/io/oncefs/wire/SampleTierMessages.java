@@ -6,20 +6,27 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
+import io.oncefs.common.Slice;
+import io.oncefs.common.StoreId;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileProperties;
+import io.oncefs.protocol.Fragment;
+import io.oncefs.protocol.FragmentLocation;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.Tier;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TierStatus;
+import java.util.Collections;
 import java.util.List;
 
 /** Sample messages about tiers and images. */
@@ -33,6 +40,17 @@ final class SampleTierMessages {
   private static final FileProperties.Policy POLICY =
       new FileProperties.Policy("archive", 86_400_000);
 
+  private static final ReplicaLocation HOLDER =
+      new ReplicaLocation(new StoreId(new Id128(4, 5)), new Generation(6), "here:7");
+  private static final ImageLocation STRIPE =
+      new ImageLocation(
+          Tier.of(new ErasureCode(3, 2), 9),
+          IMAGE,
+          END,
+          2_000,
+          Collections.nCopies(5, new FragmentLocation(END, List.of(HOLDER))));
+  private static final Fragment FRAGMENT = STRIPE.fragment(4);
+
   private SampleTierMessages() {}
 
   static List<ChunkRequest> tasks() {
@@ -42,11 +60,23 @@ final class SampleTierMessages {
         new ChunkRequest.UploadImage(TIER, IMAGE, END),
         new ChunkRequest.VerifyImage(LOCATION),
         new ChunkRequest.RecallImage(LOCATION),
+        new ChunkRequest.EncodeImage(STRIPE),
+        new ChunkRequest.VerifyStripe(STRIPE),
+        new ChunkRequest.RecoverStripe(STRIPE),
+        new ChunkRequest.StoreFragment(
+            FRAGMENT.id(), FRAGMENT.frame(Position.ZERO, Slice.of(new byte[3]), HOLDER), true),
         new ChunkRequest.DeleteImages(TIER, List.of(IMAGE)));
   }
 
-  static ChunkReply images() {
-    return new ChunkReply.Images(List.of(new ChunkReply.StoredImage(IMAGE, 2_000)), IMAGE.name());
+  static List<ChunkReply> results() {
+    return List.of(
+        new ChunkReply.Images(List.of(new ChunkReply.StoredImage(IMAGE, 2_000)), IMAGE.name()),
+        new ChunkReply.Stripe(STRIPE),
+        new ChunkReply.Replicas(
+            List.of(
+                new ChunkReply.ReplicaSummary(
+                    FRAGMENT.id(), ChunkReply.ReplicaState.SEALED, END, true, FRAGMENT)),
+            true));
   }
 
   static List<MasterRequest> requests() {
@@ -69,7 +99,10 @@ final class SampleTierMessages {
             new FileProperties(List.of(), null, "", null, null, null, POLICY, "/logs")),
         MasterReply.Tiers.NONE,
         new MasterReply.Tiers(
-            List.of(new TierStatus(TIER, 1, 2, 3, 4, 5, "an upload timed out")), 6),
+            List.of(
+                new TierStatus(STRIPE.tier(), 1, 2, 3, 4, 0, ""),
+                new TierStatus(TIER, 1, 2, 3, 4, 5, "an upload timed out")),
+            6),
         new MasterReply.Chunk(new ChunkInfo(cold, END, null, "archive")),
         new MasterReply.HeartbeatAnswer(
             new Generation(1), null, true, 1, List.of(), IMAGE.chunk(), false, true));

@@ -8,6 +8,7 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Reference;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.chunks.FileExtent;
+import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
@@ -227,10 +228,16 @@ public final class Invariants {
     for (ChunkRow chunk :
         Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE)) {
       require(
-          chunk.isRemoved() || referenced.contains(chunk.id()),
+          chunk.isRemoved() || referenced.contains(chunk.id()) || isInStripe(chunk),
           chunk,
           " is in no file but was not freed");
     }
+  }
+
+  private boolean isInStripe(ChunkRow chunk) {
+    Stripe stripe =
+        chunk.isFragment() ? chunks.stripe(Objects.requireNonNull(chunk.predecessor())) : null;
+    return stripe != null && stripe.contains(chunk.id());
   }
 
   private void checkTailCharge(FileRow file) {
@@ -372,14 +379,20 @@ public final class Invariants {
       require(stores.add(replica.store()), chunk, " has two replicas in one store");
     }
     boolean hasImage = new TierIndex(rows).image(chunk.id()) != null;
-    require(hasImage || !stores.isEmpty(), chunk, " has no replica");
+    Stripe stripe = chunks.stripe(chunk.id());
+    require(
+        stripe == null || stripe.count((fragment, store) -> true) >= stripe.code().data(),
+        stripe,
+        " has too few fragments");
+    boolean replaceable = hasImage || chunk.isFragment();
+    require(replaceable || !stores.isEmpty(), chunk, " has no replica");
     ChunkRow.Decision decision = chunk.decision();
     if (decision != null) {
       decision.valid().forEach(each -> valid.add(new ReplicaKey(each, chunk.id().value())));
       require(
           stores.containsAll(decision.valid()), chunk, " is valid on a store that has no replica");
       require(
-          hasImage || decision.valid().isEmpty() == chunk.isRemoved(),
+          replaceable || decision.valid().isEmpty() == chunk.isRemoved(),
           chunk,
           " has lost its valid replicas");
     }

@@ -130,6 +130,8 @@ public final class MasterState {
     long first = counters.get(Counter.NEXT_CHUNK);
     // The lost masters may have used the planned and the reserved ids, which may then hold data.
     long from = Math.min(tails.firstPlanned(first), reservations.revokeAll());
+    // They may also have completed the stripes that were being written.
+    from = Math.min(from, images.firstUnfinishedFragment());
     if (counters.get(Counter.SPARED_TO) == 0) {
       counters.add(Counter.SPARED_FROM, from);
     } else {

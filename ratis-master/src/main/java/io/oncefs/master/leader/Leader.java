@@ -9,6 +9,7 @@ import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.leader.allocation.ChunkAllocator;
@@ -111,7 +112,15 @@ public final class Leader implements SealContext {
     this.confirmations = new SealConfirmations(proposer);
     this.suspects =
         new SuspectReplicas(
-            proposer, views, liveness, calls, loop, clock, metrics, this::requestNewReport);
+            proposer,
+            views,
+            liveness,
+            calls,
+            loop,
+            clock,
+            metrics,
+            this::requestNewReport,
+            chunk -> tiering().onDamageReport(chunk));
     this.reconciler =
         new ChunkReportReconciler(
             proposer,
@@ -121,7 +130,8 @@ public final class Leader implements SealContext {
             loop,
             clock,
             maintenance.censusMillis(),
-            this::suspectReplica);
+            this::suspectReplica,
+            (holder, replica) -> tiering().onRestoredFragment(holder, replica));
     this.repairs =
         new ReplicationMonitor(
             maintenance,
@@ -362,6 +372,12 @@ public final class Leader implements SealContext {
       }
     } else {
       suspectReplica(store, chunk);
+      Stripe stripe = views.read(rows -> new ChunkIndex(rows).stripe(chunk));
+      if (stripe != null) {
+        stripe.fragments().stream()
+            .filter(each -> each.isValid(store))
+            .forEach(each -> suspectReplica(store, each.id()));
+      }
       tiering.onDamageReport(chunk);
     }
   }

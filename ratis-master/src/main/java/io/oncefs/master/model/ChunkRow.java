@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.Fragment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,6 +59,11 @@ public record ChunkRow(
     public Decision {
       valid = List.copyOf(valid);
     }
+  }
+
+  /** Whether it is a {@link Fragment} of its predecessor, and so belongs to no file. */
+  public boolean isFragment() {
+    return predecessor != null && file.equals(Fragment.FILE);
   }
 
   public boolean isOpen() {

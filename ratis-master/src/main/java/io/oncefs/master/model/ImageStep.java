@@ -10,10 +10,40 @@ import java.util.List;
  *
  * @param bytes the size of the object, if the step records it; otherwise 0
  * @param verified for {@link Kind#DROP}, the stores whose replicas were just verified
+ * @param fragments the stripe that the step records or abandons, if the tier is an erasure code;
+ *     otherwise empty
  */
-public record ImageStep(Kind kind, String tier, ImageId id, long bytes, List<StoreId> verified) {
+public record ImageStep(
+    Kind kind,
+    String tier,
+    ImageId id,
+    long bytes,
+    List<StoreId> verified,
+    List<StoredFragment> fragments) {
   public ImageStep {
     verified = List.copyOf(verified);
+    fragments = List.copyOf(fragments);
+  }
+
+  public ImageStep(Kind kind, String tier, ImageId id, long bytes, List<StoreId> verified) {
+    this(kind, tier, id, bytes, verified, List.of());
+  }
+
+  /** Returns a step with the first replica of each fragment of a stripe. */
+  public static ImageStep ofStripe(Kind kind, ImageLocation image) {
+    List<StoredFragment> fragments =
+        image.fragments().stream()
+            .map(
+                each ->
+                    new StoredFragment(
+                        each.sealedAt(),
+                        each.replicas().stream()
+                            .map(first -> new Replica(first.store(), first.generation()))
+                            .findFirst()
+                            .orElse(null)))
+            .toList();
+    return new ImageStep(
+        kind, image.tier().name(), image.id(), image.bytes(), List.of(), fragments);
   }
 
   public static ImageStep of(Kind kind, String tier, ImageId id) {

@@ -86,6 +86,11 @@ public final class BalancePolicy {
    * @param goal the number of healthy replicas that it must have before it may move
    */
   public @Nullable Move move(ChunkRow row, int goal, Servers servers) {
+    return move(row, goal, servers, store -> true);
+  }
+
+  /** Like {@link #move(ChunkRow, int, Servers)}, with only some stores as destinations. */
+  @Nullable Move move(ChunkRow row, int goal, Servers servers, Predicate<StoreId> admitted) {
     List<StoreId> stores = row.replicas().stream().map(Replica::store).toList();
     ChunkRow.Decision decision = row.decision();
     boolean healthy =
@@ -100,12 +105,17 @@ public final class BalancePolicy {
     boolean crowded = RepairPolicy.isCrowded(stores, goal, receivers.keySet(), servers);
     double fullest =
         stores.stream().mapToDouble(each -> servers.fullnessMin(each, row.id())).max().orElse(0);
-    return destinations(row, bytes, servers, first -> crowded && isNewRack(first.rack(), usedRacks))
+    return destinations(
+            row, bytes, servers, admitted, first -> crowded && isNewRack(first.rack(), usedRacks))
         .min(EMPTIEST_FIRST)
         .or(
             () ->
                 destinations(
-                        row, bytes, servers, first -> justifiesMove(fullest, first.fullness(0)))
+                        row,
+                        bytes,
+                        servers,
+                        admitted,
+                        first -> justifiesMove(fullest, first.fullness(0)))
                     .filter(each -> improvesBalance(row, bytes, each, servers))
                     .min(EMPTIEST_FIRST))
         .map(each -> new Move(source(row, each, servers), each.store()))
@@ -128,14 +138,20 @@ public final class BalancePolicy {
    * @param racks selects racks, by testing the emptiest chunkserver of each
    */
   private Stream<Target> destinations(
-      ChunkRow row, long bytes, Servers servers, Predicate<Target> racks) {
+      ChunkRow row,
+      long bytes,
+      Servers servers,
+      Predicate<StoreId> admitted,
+      Predicate<Target> racks) {
     return receivers.values().stream()
         .filter(rack -> racks.test(rack.first()))
         .flatMap(
             rack ->
                 rack.stream()
                     .filter(each -> !row.isReplica(each.store()) && each.hasRoom(bytes))
-                    .filter(each -> servers.mayTake(each.store(), row.id()))
+                    .filter(
+                        each ->
+                            servers.mayTake(each.store(), row.id()) && admitted.test(each.store()))
                     .filter(
                         each ->
                             !isSibling(row, each, servers)

@@ -76,6 +76,9 @@ final class CopyPlanner {
     ChunkRow row = index.row(chunk);
     FileRow file = row == null ? null : index.owner(row);
     ChunkRow.Decision decision = row == null ? null : row.decision();
+    if (row != null && decision != null && row.isFragment()) {
+      return planFragment(row, decision, new StripePolicy(index.stripeOf(row), view));
+    }
     if (row == null
         || file == null
         || decision == null
@@ -93,12 +96,45 @@ final class CopyPlanner {
         racks.add(view.rack(each.store()));
       }
     }
+    return plan(chunk, decision, copies.missing(), taken, racks);
+  }
+
+  private boolean planFragment(ChunkRow row, ChunkRow.Decision decision, StripePolicy policy) {
+    if (!(policy.need(row) instanceof ReplicaNeed.Copies)) {
+      return true;
+    }
+    Set<StoreId> taken = new HashSet<>();
+    plans.stream()
+        .filter(each -> policy.stripe().contains(each.chunk()))
+        .forEach(each -> taken.addAll(siblings(each.to().store())));
+    for (Replica each : row.replicas()) {
+      taken.addAll(
+          STAYING.contains(view.state(each.store()))
+              ? siblings(each.store())
+              : List.of(each.store()));
+    }
+    targets.keySet().stream().filter(each -> !policy.admits(row, each)).forEach(taken::add);
+    List<StoreId> candidates =
+        targets.keySet().stream().filter(each -> !taken.contains(each)).toList();
+    return plan(row.id(), decision, 1, taken, new HashSet<>(policy.fullerRacks(row, candidates)));
+  }
+
+  /**
+   * @param taken the stores to exclude
+   * @param racks the racks to choose last
+   */
+  private boolean plan(
+      ChunkId chunk,
+      ChunkRow.Decision decision,
+      int missing,
+      Set<StoreId> taken,
+      Set<String> racks) {
     Target best = target(taken, racks, decision);
     if (best == null || best.arriving() >= arrivingMax) {
       // With a long backlog most chunks return here, which avoids a check of every server for each.
       return best == null;
     }
-    for (int i = 0; i < copies.missing(); i++) {
+    for (int i = 0; i < missing; i++) {
       Target target = eligibleTarget(chunk, taken, racks, decision);
       ServerRow server = target == null ? null : view.registered().get(target.store());
       if (target == null || server == null) {

@@ -1,6 +1,7 @@
 package io.oncefs.master.policy;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.model.Candidate;
@@ -9,6 +10,7 @@ import io.oncefs.master.model.CopyPlan;
 import io.oncefs.master.model.ServerRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Plans the balancer's moves during one repair step. */
 final class MovePlanner {
@@ -26,15 +28,16 @@ final class MovePlanner {
   /**
    * Plans to move one replica of a healthy chunk, if that improves the balance.
    *
-   * @param bytes the chunk's length
    * @param goal its replication factor
+   * @param admitted whether a store may get a replica
    */
-  void plan(ChunkRow row, long bytes, int goal) {
+  void plan(ChunkRow row, int goal, Predicate<StoreId> admitted) {
+    long bytes = row.sealedLength();
     BalancePolicy balance = view.balance();
     if (balance == null) {
       return;
     }
-    BalancePolicy.Move move = balance.move(row, goal, view);
+    BalancePolicy.Move move = balance.move(row, goal, view, admitted);
     ServerRow server = move == null ? null : view.registered().get(move.to());
     ChunkId chunk = row.id();
     if (move != null

@@ -92,9 +92,9 @@ public final class PendingCopies {
     ChunkRow row = new ChunkIndex(rows).row(new ChunkId(key.chunk()));
     FileRow file = row == null ? null : new ChunkIndex(rows).owner(row);
     return row != null
-        && file != null
+        && (file != null || row.isFragment())
         && row.isReplica(key.store())
-        && row.replicas().size() > file.options().replication();
+        && row.replicas().size() > (file == null ? 1 : file.options().replication());
   }
 
   /** Whether too many changes are pending to start another move. */

@@ -5,6 +5,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.TierIndex;
@@ -225,6 +226,8 @@ public final class RepairRound {
       FileRow file = row.isRemoved() ? null : index.owner(row);
       if (file != null) {
         backlog.update(each, view.need(row, file));
+      } else if (row.isFragment()) {
+        backlog.update(each, new StripePolicy(index.stripeOf(row), view).need(row));
       }
     }
   }
@@ -243,13 +246,24 @@ public final class RepairRound {
     Set<String> racks = view.racks();
     int scanned = 0;
     boolean keepScanning = true;
+    StripePolicy stripe = null;
     try (Cursor<ChunkId, ChunkRow> rows = view.rows().rows(ChunkTables.CHUNKS).scan(next, null)) {
       while (keepScanning && rows.next()) {
         ChunkRow row = rows.value();
         FileRow file = row.isRemoved() ? null : index.owner(row);
         if (file != null) {
           count(view, row, file, racks);
-          evaluate(view, row, file, moves, commands);
+          if (!row.isOpen()
+              && handle(view, row, view.need(row, file), commands)
+              && !row.replicas().isEmpty()) {
+            moves.plan(row, file.options().replication(), store -> true);
+          }
+        } else if (row.isFragment()) {
+          // The fragments of a stripe have consecutive ids.
+          if (stripe == null || !stripe.stripe().contains(row.id())) {
+            stripe = new StripePolicy(index.stripeOf(row), view);
+          }
+          visitFragment(view, row, stripe, moves, commands);
         }
         next = new ChunkId(row.id().value() + 1);
         keepScanning = !enough.test(++scanned);
@@ -303,13 +317,32 @@ public final class RepairRound {
     }
   }
 
-  private void evaluate(
-      View view, ChunkRow row, FileRow file, MovePlanner moves, List<Command> commands) {
-    ChunkRow.Decision decision = row.decision();
-    if (decision == null) {
-      return;
+  private void visitFragment(
+      View view, ChunkRow row, StripePolicy policy, MovePlanner moves, List<Command> commands) {
+    Stripe stripe = policy.stripe();
+    partialCounts.add(row, policy.hasMargin() ? 0 : 1, view);
+    if (!policy.canRebuild(row) && !isDeleted(view, stripe.chunk())) {
+      partialCounts.addReadable(row, view);
     }
-    ReplicaNeed need = view.need(row, file);
+    if (row.id().equals(stripe.fragments().get(0).id())) {
+      partialSummary = policy.addTo(partialSummary);
+    }
+    // One fragment of a stripe moves at a time, so that no two choose the same chunkserver or rack.
+    if (handle(view, row, policy.need(row), commands)
+        && policy.isAtRest()
+        && moves.plans().stream().noneMatch(each -> stripe.contains(each.chunk()))) {
+      moves.plan(row, 1, store -> policy.admitsMove(row, store));
+    }
+  }
+
+  private static boolean isDeleted(View view, ChunkId chunk) {
+    ChunkIndex index = new ChunkIndex(view.rows());
+    FileRow file = index.owner(index.existing(chunk));
+    return file == null || view.rows().rows(NamespaceTables.DETACHED).get(file.id()) != null;
+  }
+
+  /** Acts on the need of a sealed chunk, and returns whether it has none. */
+  private boolean handle(View view, ChunkRow row, ReplicaNeed need, List<Command> commands) {
     foundProblem |= !(need instanceof ReplicaNeed.None);
     backlog.update(row.id(), need);
     if (need instanceof ReplicaNeed.Dismissal dismissal
@@ -319,11 +352,9 @@ public final class RepairRound {
           new ChunkIndex(view.rows()).mayBeLonger(row, dismissal.store())
               ? new Command.SetAside(row.id(), dismissal.store())
               : new Command.DismissReplica(row.id(), dismissal.store(), dismissal.keep()));
-      view.pendingCopies().addOutgoing(dismissal.store(), row.id(), decision.at().length());
+      view.pendingCopies().addOutgoing(dismissal.store(), row.id(), row.sealedLength());
     }
-    if (need instanceof ReplicaNeed.None && !decision.valid().isEmpty()) {
-      moves.plan(row, decision.at().length(), file.options().replication());
-    }
+    return need instanceof ReplicaNeed.None;
   }
 
   private void plan(View view, List<Command> commands) {

@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
@@ -135,6 +136,15 @@ final class AdminStateValidator {
     ChunkIndex index = new ChunkIndex(rows);
     ChunkRow row = index.row(chunk);
     ChunkRow.Decision decision = row == null || row.isRemoved() ? null : row.decision();
+    if (row != null && row.isFragment()) {
+      Stripe stripe = index.stripeOf(row);
+      return stripe.count((fragment, holder) -> holder.equals(store)) > 0
+          && stripe.count(
+                  (fragment, holder) ->
+                      liveness.isLive(holder, nowNanos)
+                          && !leader.suspects().isSuspect(fragment, holder))
+              < stripe.code().data();
+    }
     return row != null
         && decision != null
         && (row.isValid(store) || index.isUnconfirmed(store, chunk))

@@ -224,8 +224,8 @@ final class HeartbeatHandler {
    * Returns a chunkserver's orders, if the request comes from its registered generation. It must
    * follow a linearizable read. A replica of an existing chunk is not deleted while no valid
    * replica is live, while another replica is suspect, or before the other replicas of a restored
-   * chunk were listed. An intact image replaces all replicas. Only the leader knows these
-   * conditions.
+   * chunk were listed. An intact image replaces all replicas, and so does the rest of a stripe.
+   * Only the leader knows these conditions.
    */
   MasterReply orders(MasterRequest.FetchOrders request, ImageReaders imageReaders) {
     Failed refusal = wrongCluster(request.cluster(), request.store());
@@ -263,6 +263,14 @@ final class HeartbeatHandler {
     return row == null
         || decision == null
         || new TierIndex(rows).hasIntactImage(row.id())
+        || (row.isFragment()
+            && new ChunkIndex(rows)
+                .stripeOf(row)
+                .canRebuild(
+                    row.id(),
+                    (fragment, store) ->
+                        liveness.isLive(store, nowNanos)
+                            && !leader.suspects().isSuspect(fragment, store)))
         || (decision.valid().stream().anyMatch(each -> liveness.isLive(each, nowNanos))
             && leader.mayRemoveReplica(rows, row, leaving));
   }

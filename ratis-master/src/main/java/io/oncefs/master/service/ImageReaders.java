@@ -9,6 +9,7 @@ import io.oncefs.master.model.ServerRow;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileLayout;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.ReplicaLocation;
 import java.util.ArrayList;
@@ -44,11 +45,29 @@ final class ImageReaders {
       return new MasterReply.Orders(
           orders.drops(),
           orders.copies().stream()
-              .map(each -> new MasterReply.CopyOrder(each.number(), addTo(rows, each.chunk())))
+              .map(
+                  each ->
+                      new MasterReply.CopyOrder(
+                          each.number(), withLiveSources(addTo(rows, each.chunk()))))
               .toList(),
           orders.next());
     }
     return reply;
+  }
+
+  /**
+   * Omits the silent holders of a fragment, so that its rebuild does not wait for their timeouts.
+   */
+  private ChunkInfo withLiveSources(ChunkInfo chunk) {
+    Fragment fragment = Fragment.of(chunk.description());
+    if (fragment == null) {
+      return chunk;
+    }
+    List<ReplicaLocation> sources =
+        chunk.description().replicas().stream()
+            .filter(replica -> live.stream().anyMatch(each -> each.store().equals(replica.store())))
+            .toList();
+    return new ChunkInfo(fragment.describe(sources), chunk.sealedAt());
   }
 
   private @Nullable FileLayout addTo(RowSource rows, @Nullable FileLayout layout) {

@@ -90,7 +90,7 @@ final class NamespaceChangeHandler {
     } else if (change instanceof PutFile put && put.content().length() > 0) {
       Consumer<Command> publish = command -> new PendingChange(command, answer).propose();
       levels.require(put.level(), () -> smallFiles.store(put, user, publish, answer), answer);
-    } else if (change instanceof TierChange.SetTier set) {
+    } else if (change instanceof TierChange.SetTier set && !set.tier().isCode()) {
       levels.require(set.level(), () -> probeAndPropose(set, user, answer), answer);
     } else {
       Command.Change command = new Command.Change(change, user);

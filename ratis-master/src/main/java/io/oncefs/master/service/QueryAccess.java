@@ -159,7 +159,8 @@ final class QueryAccess {
 
   private @Nullable FileId fileOf(ChunkId chunk) {
     ChunkRow row = new ChunkIndex(rows).row(chunk);
-    return row == null ? null : row.file();
+    // A fragment names the root directory, whose permissions must not grant access to it.
+    return row == null || row.isFragment() ? null : row.file();
   }
 
   private @Nullable Failed denial() {

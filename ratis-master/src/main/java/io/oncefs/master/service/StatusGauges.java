@@ -47,7 +47,16 @@ final class StatusGauges {
             () -> status.get().transactions().outcomes().getOrDefault(outcome, 0L));
       }
     }
-    gauge(metrics, status, "tier-bytes", each -> sum(each, TierStatus::bytes));
+    gauge(
+        metrics,
+        status,
+        "tier-bytes",
+        each -> sum(each, tier -> tier.tier().isCode() ? 0 : tier.bytes()));
+    gauge(
+        metrics,
+        status,
+        "coded-bytes",
+        each -> sum(each, tier -> tier.tier().isCode() ? tier.bytes() : 0));
     gauge(metrics, status, "tier-backlog-bytes", each -> sum(each, TierStatus::backlogBytes));
     gauge(metrics, status, "tier-images-damaged", each -> sum(each, TierStatus::damaged));
     gauge(metrics, status, "tier-objects-to-delete", each -> sum(each, TierStatus::toDelete));

@@ -18,7 +18,6 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
-import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.model.ChunkRow;
@@ -255,7 +254,7 @@ final class TableQueries {
 
   private static MasterReply locateImage(RowSource rows, ChunkId chunk) {
     ChunkRow row = new ChunkIndex(rows).row(chunk);
-    ImageLocation image = row == null ? null : new TierIndex(rows).locate(row);
+    ImageLocation image = row == null ? null : new ChunkIndex(rows).locateImage(row);
     return image == null
         ? new Failed(Code.NOT_FOUND, chunk + " is in no tier")
         : new MasterReply.Image(image);

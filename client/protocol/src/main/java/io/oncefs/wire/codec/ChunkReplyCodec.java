@@ -23,6 +23,7 @@ import io.oncefs.protocol.ChunkReply.Replicas;
 import io.oncefs.protocol.ChunkReply.Vote;
 import io.oncefs.protocol.ChunkReply.WriterOpened;
 import io.oncefs.protocol.ChunkReply.WriterPage;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.wire.proto.ChunkAnswer;
 import io.oncefs.wire.proto.CommittedToReply;
 import io.oncefs.wire.proto.DoneReply;
@@ -37,6 +38,7 @@ import io.oncefs.wire.proto.VoteReply;
 import io.oncefs.wire.proto.WriterOpenedReply;
 import io.oncefs.wire.proto.WriterPageReply;
 import io.oncefs.wire.proto.WritersReply;
+import java.util.List;
 
 /** Converts chunkserver replies to and from Protobuf. The most frequent kinds are tested first. */
 public final class ChunkReplyCodec {
@@ -92,6 +94,8 @@ public final class ChunkReplyCodec {
       answer.setReplicas(write(replicas));
     } else if (reply instanceof ChunkReply.Images images) {
       answer.setImages(TierCodec.write(images));
+    } else if (reply instanceof ChunkReply.Stripe stripe) {
+      answer.setStripe(TierCodec.write(stripe.image()));
     } else if (reply instanceof Inspected inspected) {
       answer.setInspected(write(inspected));
     } else {
@@ -127,6 +131,7 @@ public final class ChunkReplyCodec {
       case BATCHES -> PrepareCodec.read(answer.getBatches());
       case REPLICAS -> read(answer.getReplicas());
       case INSPECTED -> read(answer.getInspected());
+      case STRIPE -> new ChunkReply.Stripe(TierCodec.read(answer.getStripe()));
       case IMAGES -> TierCodec.read(answer.getImages());
       case REPLY_NOT_SET ->
           throw new IllegalArgumentException("the reply is missing or newer than this process");
@@ -235,12 +240,17 @@ public final class ChunkReplyCodec {
   private static ReplicasReply write(Replicas replicas) {
     ReplicasReply.Builder message = ReplicasReply.newBuilder().setComplete(replicas.complete());
     for (ReplicaSummary each : replicas.replicas()) {
-      message.addReplicas(
+      ReplicaSummaryProto.Builder summary =
           ReplicaSummaryProto.newBuilder()
               .setChunk(each.chunk().value())
               .setState(STATE.write(each.state()))
               .setPrepared(ValueCodec.write(each.prepared()))
-              .setDescribed(each.described()));
+              .setDescribed(each.described());
+      Fragment fragment = each.fragment();
+      message.addReplicas(
+          fragment == null
+              ? summary
+              : summary.setFragment(ValueCodec.write(fragment.describe(List.of()))));
     }
     return message.build();
   }
@@ -257,7 +267,10 @@ public final class ChunkReplyCodec {
         new ChunkId(summary.getChunk()),
         STATE.read(summary.getState()),
         ValueCodec.readPosition("summary.prepared", summary.hasPrepared(), summary.getPrepared()),
-        summary.getDescribed());
+        summary.getDescribed(),
+        summary.hasFragment()
+            ? Fragment.of(ValueCodec.readChunk(0, true, summary.getFragment()))
+            : null);
   }
 
   private static InspectedReply write(Inspected inspected) {

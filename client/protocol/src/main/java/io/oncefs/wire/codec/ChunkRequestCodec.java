@@ -122,6 +122,8 @@ public final class ChunkRequestCodec {
           ListReplicasRequest.newBuilder().setChunk(list.chunk().value()).setMax(list.max()));
     } else if (request instanceof ChunkRequest.TierTask task) {
       call.setTierTask(TierCodec.write(task));
+    } else if (request instanceof ChunkRequest.StoreFragment store) {
+      call.setStoreFragment(TierCodec.write(store));
     } else if (request instanceof Inspect inspect) {
       call.setInspect(InspectRequest.newBuilder().setChunk(inspect.chunk().value()));
     } else {
@@ -181,6 +183,7 @@ public final class ChunkRequestCodec {
               FieldChecks.within(
                   1, Limits.PAGE_MAX, "list_replicas.max", call.getListReplicas().getMax()));
       case INSPECT -> new Inspect(new ChunkId(call.getInspect().getChunk()));
+      case STORE_FRAGMENT -> TierCodec.read(call.getStoreFragment());
       case TIER_TASK -> TierCodec.read(call.getTierTask());
       case REQUEST_NOT_SET ->
           throw new IllegalArgumentException("the request is missing or newer than this process");

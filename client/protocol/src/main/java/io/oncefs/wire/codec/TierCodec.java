@@ -1,16 +1,23 @@
 package io.oncefs.wire.codec;
 
+import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.ChunkReply.Images;
 import io.oncefs.protocol.ChunkReply.StoredImage;
 import io.oncefs.protocol.ChunkRequest.DeleteImages;
+import io.oncefs.protocol.ChunkRequest.EncodeImage;
 import io.oncefs.protocol.ChunkRequest.ListImages;
 import io.oncefs.protocol.ChunkRequest.ProbeTier;
 import io.oncefs.protocol.ChunkRequest.RecallImage;
+import io.oncefs.protocol.ChunkRequest.RecoverStripe;
+import io.oncefs.protocol.ChunkRequest.StoreFragment;
 import io.oncefs.protocol.ChunkRequest.TierTask;
 import io.oncefs.protocol.ChunkRequest.UploadImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
+import io.oncefs.protocol.ChunkRequest.VerifyStripe;
+import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.FragmentLocation;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
@@ -19,16 +26,19 @@ import io.oncefs.protocol.Tier;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TierStatus;
 import io.oncefs.wire.proto.DeleteImagesRequest;
+import io.oncefs.wire.proto.FragmentLocationProto;
 import io.oncefs.wire.proto.ImageLocationProto;
 import io.oncefs.wire.proto.ImagesProto;
 import io.oncefs.wire.proto.ListImagesRequest;
 import io.oncefs.wire.proto.RequestIdProto;
+import io.oncefs.wire.proto.StoreFragmentRequest;
 import io.oncefs.wire.proto.StoredImageProto;
 import io.oncefs.wire.proto.TierChangeRequest;
 import io.oncefs.wire.proto.TierProto;
 import io.oncefs.wire.proto.TierStatusProto;
 import io.oncefs.wire.proto.TierTaskRequest;
 import io.oncefs.wire.proto.TiersReply;
+import java.util.stream.Stream;
 
 /** Converts tiers, their changes and the tasks in their buckets to and from Protobuf. */
 final class TierCodec {
@@ -89,16 +99,59 @@ final class TierCodec {
         .setTier(write(image.tier()))
         .setImage(write(image.id(), image.bytes()))
         .setSealedAt(ValueCodec.write(image.sealedAt()))
+        .addAllFragments(image.fragments().stream().map(TierCodec::write).toList())
         .build();
+  }
+
+  private static FragmentLocationProto write(FragmentLocation fragment) {
+    return FragmentLocationProto.newBuilder()
+        .setSealedAt(ValueCodec.write(fragment.sealedAt()))
+        .addAllReplicas(fragment.replicas().stream().map(ValueCodec::write).toList())
+        .build();
+  }
+
+  private static FragmentLocation read(FragmentLocationProto from) {
+    return new FragmentLocation(
+        ValueCodec.readPosition("fragment.sealed_at", from.hasSealedAt(), from.getSealedAt()),
+        FieldChecks.list(
+            0,
+            ValueCodec.REPLICAS_MAX,
+            "fragment.replicas",
+            from.getReplicasList(),
+            ValueCodec::read));
+  }
+
+  static StoreFragmentRequest write(StoreFragment request) {
+    return StoreFragmentRequest.newBuilder()
+        .setChunk(request.chunk().value())
+        .setFrame(PrepareCodec.write(request.frame()))
+        .setLast(request.last())
+        .build();
+  }
+
+  static StoreFragment read(StoreFragmentRequest from) {
+    return new StoreFragment(
+        new ChunkId(from.getChunk()), PrepareCodec.read(from.getFrame()), from.getLast());
+  }
+
+  private static ImageLocation readStripe(ImageLocationProto from) {
+    ImageLocation image = read(from);
+    Checks.argument(image.tier().isCode(), "the image of a stripe must be erasure coded");
+    return image;
   }
 
   static ImageLocation read(ImageLocationProto from) {
     StoredImage image = read(from.getImage());
+    Tier tier = read(from.getTier());
+    ErasureCode code = tier.code();
+    int fragments = code == null ? 0 : code.fragments();
     return new ImageLocation(
-        read(from.getTier()),
+        tier,
         image.id(),
         ValueCodec.readPosition("image.sealed_at", from.hasSealedAt(), from.getSealedAt()),
-        image.bytes());
+        image.bytes(),
+        FieldChecks.list(
+            fragments, fragments, "image.fragments", from.getFragmentsList(), TierCodec::read));
   }
 
   static ImagesProto write(Images page) {
@@ -130,6 +183,12 @@ final class TierCodec {
       to.setVerify(write(verify.image()));
     } else if (task instanceof RecallImage recall) {
       to.setRecall(write(recall.image()));
+    } else if (task instanceof EncodeImage encode) {
+      to.setEncode(write(encode.image()));
+    } else if (task instanceof VerifyStripe verify) {
+      to.setVerifyStripe(write(verify.image()));
+    } else if (task instanceof RecoverStripe recover) {
+      to.setRecoverStripe(write(recover.image()));
     } else {
       to.setDelete(
           DeleteImagesRequest.newBuilder()
@@ -154,6 +213,9 @@ final class TierCodec {
       }
       case VERIFY -> new VerifyImage(read(from.getVerify()));
       case RECALL -> new RecallImage(read(from.getRecall()));
+      case ENCODE -> new EncodeImage(readStripe(from.getEncode()));
+      case VERIFY_STRIPE -> new VerifyStripe(readStripe(from.getVerifyStripe()));
+      case RECOVER_STRIPE -> new RecoverStripe(readStripe(from.getRecoverStripe()));
       case DELETE ->
           new DeleteImages(
               read(from.getDelete().getTier()),
@@ -189,7 +251,7 @@ final class TierCodec {
   static TiersReply write(MasterReply.Tiers reply) {
     TiersReply.Builder to = TiersReply.newBuilder().setReplicatedBytes(reply.replicatedBytes());
     for (TierStatus each : reply.tiers()) {
-      to.addTiers(
+      TierStatusProto.Builder status =
           TierStatusProto.newBuilder()
               .setTier(write(each.tier()))
               .setChunks(each.chunks())
@@ -197,7 +259,12 @@ final class TierCodec {
               .setBacklogBytes(each.backlogBytes())
               .setDamaged(each.damaged())
               .setToDelete(each.toDelete())
-              .setError(FieldChecks.clipped(each.error())));
+              .setError(FieldChecks.clipped(each.error()));
+      if (each.tier().isCode()) {
+        to.addCodes(status);
+      } else {
+        to.addTiers(status);
+      }
     }
     return to.build();
   }
@@ -206,9 +273,9 @@ final class TierCodec {
     return new MasterReply.Tiers(
         FieldChecks.list(
             0,
-            Tier.COUNT_MAX,
+            Tier.COUNT_MAX + ErasureCode.ALL.size(),
             "tiers",
-            from.getTiersList(),
+            Stream.concat(from.getCodesList().stream(), from.getTiersList().stream()).toList(),
             each ->
                 new TierStatus(
                     read(each.getTier()),

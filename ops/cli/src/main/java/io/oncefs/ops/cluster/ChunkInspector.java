@@ -17,6 +17,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReplicaLocation;
@@ -258,6 +259,16 @@ public final class ChunkInspector implements AutoCloseable {
     } catch (ExecutionException failed) {
       throw new Failed(OperationFailed.failureOf(failed));
     }
+  }
+
+  /**
+   * Yields where the image of a chunk is, or nothing if it has none or the masters do not answer.
+   */
+  public CompletableFuture<Optional<ImageLocation>> locateImage(ChunkId chunk) {
+    return session
+        .ask(new MasterRequest.LocateImage(chunk), MasterReply.Image.class)
+        .thenApply(image -> Optional.of(image.location()))
+        .exceptionally(failed -> Optional.empty());
   }
 
   /**

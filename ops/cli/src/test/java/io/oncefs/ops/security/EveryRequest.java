@@ -1,13 +1,18 @@
 package io.oncefs.ops.security;
 
 import io.oncefs.common.Id128;
+import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkDescription;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FragmentLocation;
 import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
@@ -16,6 +21,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -43,7 +49,15 @@ record EveryRequest(
       return List.of(value(list.getActualTypeArguments()[0], name));
     }
     Class<?> plain = (Class<?>) type;
-    if (plain == String.class) {
+    if (plain == ImageLocation.class) {
+      FragmentLocation lost = new FragmentLocation(Position.ZERO, List.of());
+      return new ImageLocation(
+          Tier.of(new ErasureCode(3, 2), 1),
+          new ImageId(chunk.chunk(), 1),
+          Position.ZERO,
+          100,
+          Collections.nCopies(5, lost));
+    } else if (plain == String.class) {
       return text(name);
     } else if (plain == long.class || plain == Long.class) {
       return name.equals("transaction")

@@ -11,6 +11,7 @@ import io.oncefs.common.WriterId;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.FirstBatch;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.ReplicaLocation;
@@ -59,17 +60,20 @@ public final class ReplicaOracle {
     if (history.first == null) {
       history.first = first;
       history.epochs.begin(first.writers());
-      WriterTableOracle.check(first, this::history);
+      if (Fragment.of(description) == null) {
+        WriterTableOracle.check(first, this::history);
+      }
     }
     history.durableLsn.put(store, after.lsn());
   }
 
   private void appended(StoreId store, Change.Append append) {
     ChunkHistory history = history(append.chunk());
-    boolean isNew = history.recordBatch(append.chunk(), append.before(), append.after());
     FirstBatch first = history.first;
     Checks.invariant(first != null, "%s grows before its batch 0", append.chunk());
-    if (isNew) {
+    // A rebuild may store wrong bytes, as long as it does not seal them.
+    if (Fragment.of(first.chunk()) == null
+        && history.recordBatch(append.chunk(), append.before(), append.after())) {
       FileId file = first.chunk().file();
       history.batches.put(append.before().lsn(), append.batch());
       for (IdempotencyRecord each : append.batch().records()) {

@@ -174,6 +174,7 @@ public final class Campaign {
                 || workload == Workload.UPGRADE
                 || each.needsEdits() != (workload == Workload.EDITS)
                 || each.needsTiers() != (workload == Workload.TIERS)
+                || each.needsCodes() != (workload == Workload.CODES)
                 || each.needsBank() != (workload == Workload.BANK));
     return unreached;
   }

@@ -90,7 +90,8 @@ final class QuiescenceCheck {
     for (ChunkRow row : Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), UNLIMITED)) {
       ChunkRow.Decision decision = row.decision();
       if (decision != null && !row.isRemoved() && new TierIndex(rows).image(row.id()) == null) {
-        int goal = Objects.requireNonNull(index.owner(row)).options().replication();
+        int goal =
+            row.isFragment() ? 1 : Objects.requireNonNull(index.owner(row)).options().replication();
         if (decision.valid().size() != goal || !up.containsAll(decision.valid())) {
           wrong.add(row.id() + " should have " + goal + " replicas on " + up + ": " + row);
         }

@@ -12,6 +12,7 @@ import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.nemesis.Nemesis;
+import io.oncefs.ops.sim.tier.CodeWorkload;
 import io.oncefs.ops.sim.tier.TierWorkload;
 import io.oncefs.ops.sim.upgrade.UpgradeWorkload;
 import io.oncefs.protocol.FileOptions;
@@ -76,9 +77,8 @@ public final class Simulation implements ActorWorkload.Run {
     this.operationsLeft = plan.operations();
     FaultHandler faults = (what, cause) -> recordFailure(what, cause);
     this.cluster =
-        new SimCluster(
-            seed, SimulationPlan.MASTERS, SimulationPlan.SERVERS, plan.faults().faults(), faults);
-    this.nemesis = new Nemesis(cluster, plan.faults().faults(), plan.faultGapNanos(seed));
+        new SimCluster(seed, SimulationPlan.MASTERS, plan.servers(seed), plan.allFaults(), faults);
+    this.nemesis = new Nemesis(cluster, plan.allFaults(), plan.faultGapNanos(seed));
   }
 
   /** Runs the simulation to its end. */
@@ -94,6 +94,7 @@ public final class Simulation implements ActorWorkload.Run {
           () -> operationsLeft > 0 || (actors != null && !actors.isOver()),
           WAIT_NANOS_MAX * 4,
           "the appends to be submitted");
+      stepFor(actors == null ? 0 : actors.furtherFaultNanos(), "further faults");
       long faultsEnd = Math.max(nemesis.stop(), cluster.scheduler.nowNanos());
       long settled = faultsEnd + (actors == null ? SimulationPlan.SETTLE_NANOS : 0);
       stepWhile(
@@ -196,6 +197,8 @@ public final class Simulation implements ActorWorkload.Run {
       actors = new EditWorkload(cluster, this, plan.operations());
     } else if (plan.workload() == Workload.TIERS) {
       actors = new TierWorkload(cluster, this, plan.operations());
+    } else if (plan.workload() == Workload.CODES) {
+      actors = new CodeWorkload(cluster, this, plan.operations());
     } else if (plan.workload() == Workload.BANK) {
       actors = new BankWorkload(cluster, this, plan.operations());
     }

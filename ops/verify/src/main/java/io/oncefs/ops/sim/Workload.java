@@ -80,7 +80,12 @@ public enum Workload {
    * Edited files move between the chunkservers and a faulty object store, and the masters are
    * restored from a backup. It runs only when it is named.
    */
-  TIERS(1, 2, 1, 1, 500, 2, 50, 150);
+  TIERS(1, 2, 1, 1, 500, 2, 50, 150),
+  /**
+   * Like {@link #TIERS}, with erasure codes. In every run, fragments are damaged, servers join and
+   * are decommissioned, and the balancer is switched. It runs only when it is named.
+   */
+  CODES(1, 2, 1, 1, 500, 2, 50, 150);
 
   final int files;
   final int clients;
@@ -150,7 +155,7 @@ public enum Workload {
 
   /** Whether it is part of the cycle that runs when no workload is named. */
   public boolean rotates() {
-    return this != EDITS && this != BANK && this != UPGRADE && this != TIERS;
+    return this != EDITS && this != BANK && this != UPGRADE && this != TIERS && this != CODES;
   }
 
   /** Returns the settings of named writers. */

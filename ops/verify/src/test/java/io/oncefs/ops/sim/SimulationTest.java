@@ -42,13 +42,18 @@ class SimulationTest {
   }
 
   @Test
+  void noChunkIsLostInAStripe() throws InterruptedException {
+    run(Workload.CODES, 8, 1);
+  }
+
+  @Test
   void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
     run(Workload.UPGRADE, 12, 2);
   }
 
   @ParameterizedTest
   @NullSource
-  @EnumSource(names = {"EDITS", "BANK", "UPGRADE", "TIERS"})
+  @EnumSource(names = {"EDITS", "BANK", "UPGRADE", "TIERS", "CODES"})
   @EnabledIfSystemProperty(named = "oncefs.test.seeds", matches = "\\d+")
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void manySeedsPassAndReachEveryRareBranch(Workload workload) throws InterruptedException {
@@ -61,7 +66,9 @@ class SimulationTest {
 
   /** Most of a run with tiers is spent moving chunks, however few the edits are. */
   private static int operationsOf(Workload workload) {
-    return workload == null ? OPERATIONS : workload == Workload.TIERS ? 10 : EDIT_OPERATIONS;
+    return workload == null
+        ? OPERATIONS
+        : workload == Workload.TIERS || workload == Workload.CODES ? 10 : EDIT_OPERATIONS;
   }
 
   private static Campaign run(Workload workload, int seeds, int repeated)

@@ -18,7 +18,10 @@ import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.Table;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.Tier;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Replicas are released only in favour of an image, and an image only in favour of replicas or
- * another image.
+ * another image. For an erasure code, the upload writes a stripe, and the usual orders delete its
+ * fragments.
  */
 public final class ChunkImages {
   private final ChunkRows chunks;
@@ -45,6 +49,7 @@ public final class ChunkImages {
   private final Table<ObjectKey, Present> garbage;
   private final TierIndex index;
   private final ChunkIndex chunkIndex;
+  private final StripeRows stripes;
 
   public ChunkImages(TableSource tables, ChunkRows chunks, ReplicaCommands replicaCommands) {
     this.chunks = chunks;
@@ -56,12 +61,17 @@ public final class ChunkImages {
     this.garbage = tables.table(TierTables.GARBAGE);
     this.index = new TierIndex(tables::table);
     this.chunkIndex = new ChunkIndex(tables::table);
+    this.stripes = new StripeRows(tables, chunks, replicaCommands);
   }
 
   public Result apply(Command.ChangeImages command) {
     int applied = 0;
     for (ImageStep each : command.steps()) {
-      applied += index.tier(each.tier()) != null && apply(each) ? 1 : 0;
+      // Restored masters may find a stripe of a code that no policy had named before their backup.
+      boolean defined =
+          index.tier(each.tier()) != null
+              || (each.kind() == ImageStep.Kind.ADOPT && ErasureCode.named(each.tier()) != null);
+      applied += defined && apply(each) ? 1 : 0;
     }
     return new Result.Cleared(applied);
   }
@@ -86,6 +96,7 @@ public final class ChunkImages {
     ImageRow stated =
         new ImageRow(
             step.tier(), step.id().attempt(), step.bytes(), step.kind() == ImageStep.Kind.DAMAGED);
+    ErasureCode code = stated.code();
     boolean isUpload = names(uploads.get(row.id()), step);
     boolean isImage = names(images.get(row.id()), step);
     boolean possible =
@@ -94,13 +105,19 @@ public final class ChunkImages {
           case CANCEL -> isUpload;
           case RELEASE ->
               (isUpload || isImage)
-                  && !index.isRestored(stated.attempt())
+                  && (code == null || isImage || stripes.canCreate(step, code, code.fragments()))
+                  && !index.isRestored(stated)
                   && !chunkIndex.holdsWriterTable(row);
           case DROP ->
               isImage
                   && !step.verified().isEmpty()
                   && step.verified().stream().allMatch(row::isValid);
-          case ADOPT -> index.fateOf(step.tier(), step.id(), row) == TierIndex.Fate.ADOPT;
+          case ADOPT ->
+              code == null
+                  ? index.fateOf(step.tier(), step.id(), row) == TierIndex.Fate.ADOPT
+                  : index.isRestored(stated)
+                      && !index.hasIntactImage(row.id())
+                      && stripes.canCreate(step, code, code.data());
           case DAMAGED, INTACT -> isImage;
           case ORPHAN, DELETED -> false;
         };
@@ -110,22 +127,53 @@ public final class ChunkImages {
     switch (step.kind()) {
       case BEGIN -> {
         abandonUpload(row.id());
-        uploads.put(
-            row.id(),
-            new ImageRow(step.tier(), counters.getAndIncrement(Counter.NEXT_ORDER), 0, false));
+        long attempt =
+            code == null ? counters.getAndIncrement(Counter.NEXT_ORDER) : stripes.allocate(code);
+        uploads.put(row.id(), new ImageRow(step.tier(), attempt, 0, false));
       }
-      case CANCEL -> abandonUpload(row.id());
+      case CANCEL -> {
+        abandonUpload(row.id());
+        stripes.abandon(step);
+      }
       case RELEASE -> {
         if (isUpload) {
           uploads.delete(row.id());
           discard(row.id(), setImage(row.id(), stated));
+          createStripe(step, code, row);
         }
         release(row);
       }
       case DROP -> discard(row.id(), setImage(row.id(), null));
+      case ADOPT -> adopt(step, stated, row);
       default -> setImage(row.id(), stated);
     }
     return true;
+  }
+
+  /**
+   * The object that it replaces stays in its bucket. A stripe that it replaces is damaged, and is
+   * deleted.
+   */
+  private void adopt(ImageStep step, ImageRow image, ChunkRow row) {
+    ErasureCode code = image.code();
+    if (code != null && index.tier(code.name()) == null) {
+      counters.add(Counter.TIERS, 1);
+      tiers.put(code.name(), new TierRow(Tier.of(code, Tier.MIN_CHUNK_BYTES_DEFAULT), 0, 0, 0));
+    }
+    if (code != null && names(uploads.get(row.id()), step)) {
+      uploads.delete(row.id());
+    }
+    ImageRow previous = setImage(row.id(), image);
+    if (previous != null && previous.isCoded()) {
+      discard(row.id(), previous);
+    }
+    createStripe(step, code, row);
+  }
+
+  private void createStripe(ImageStep step, @Nullable ErasureCode code, ChunkRow row) {
+    if (code != null) {
+      stripes.create(step, code, Objects.requireNonNull(row.decision()).at());
+    }
   }
 
   private static boolean names(@Nullable ImageRow row, ImageStep step) {
@@ -141,12 +189,15 @@ public final class ChunkImages {
     chunks.put(remaining);
   }
 
-  /** An upload from before a restore may have succeeded, so the sweep decides about its object. */
+  /**
+   * An upload from before a restore may have succeeded, so the sweep decides about its object. The
+   * fragments of a stripe are left to the comparison of the replica lists.
+   */
   private void abandonUpload(ChunkId chunk) {
     ImageRow upload = uploads.get(chunk);
     if (upload != null) {
       uploads.delete(chunk);
-      discard(chunk, index.isRestored(upload.attempt()) ? null : upload);
+      discard(chunk, upload.isCoded() || index.isRestored(upload) ? null : upload);
     }
   }
 
@@ -165,7 +216,10 @@ public final class ChunkImages {
   }
 
   private void discard(ChunkId chunk, @Nullable ImageRow object) {
-    if (object != null) {
+    ErasureCode code = object == null ? null : object.code();
+    if (object != null && code != null) {
+      stripes.free(code, object.attempt());
+    } else if (object != null) {
       garbage.put(new ObjectKey(object.tier(), new ImageId(chunk, object.attempt())), Present.HERE);
     }
   }
@@ -176,6 +230,18 @@ public final class ChunkImages {
       abandonUpload(chunk);
       discard(chunk, setImage(chunk, null));
     }
+  }
+
+  /**
+   * Returns the lowest chunk id of the stripes that are being written, or {@link Long#MAX_VALUE} if
+   * there is none.
+   */
+  public long firstUnfinishedFragment() {
+    return Scans.values(uploads.scan(null, null), Integer.MAX_VALUE).stream()
+        .filter(ImageRow::isCoded)
+        .mapToLong(ImageRow::attempt)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.oncefs.master.core.chunks;
 
+import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.InvariantBroken;
@@ -16,11 +17,13 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.servers.Registry;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.ChunkRow.Decision;
 import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.master.tables.Rows;
@@ -28,16 +31,22 @@ import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.FragmentLocation;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply.CopyOrder;
 import io.oncefs.protocol.MasterReply.DropOrder;
 import io.oncefs.protocol.MasterReply.SealOrder;
 import io.oncefs.protocol.ReplicaLocation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Provides read-only queries of the chunk tables. */
@@ -131,9 +140,12 @@ public final class ChunkIndex {
   /**
    * Returns the file whose options decide how a chunk is replicated. Of the files that share it,
    * that is the one with the highest replication. A bounded number of permanently deleted files are
-   * skipped.
+   * skipped. A fragment has none.
    */
   public @Nullable FileRow owner(ChunkRow chunk) {
+    if (chunk.isFragment()) {
+      return null;
+    }
     FileId owner = chunk.shared() ? null : chunk.file();
     if (owner == null) {
       try (Cursor<Reference, Long> cursor =
@@ -149,6 +161,50 @@ public final class ChunkIndex {
       }
     }
     return owner == null ? null : new FileTree(source).row(owner);
+  }
+
+  /** Returns the stripe of a chunk, or null if it has no erasure-coded image. */
+  public @Nullable Stripe stripe(ChunkId chunk) {
+    ImageRow image = new TierIndex(source).image(chunk);
+    ErasureCode code = image == null ? null : image.code();
+    return image == null || code == null
+        ? null
+        : new Stripe(
+            chunk,
+            code,
+            IntStream.range(0, code.fragments())
+                .mapToObj(index -> existing(new ChunkId(image.attempt() + index)))
+                .toList());
+  }
+
+  /** Returns the stripe that a fragment belongs to. */
+  public Stripe stripeOf(ChunkRow fragment) {
+    Stripe stripe = stripe(Objects.requireNonNull(fragment.predecessor()));
+    Checks.invariant(
+        stripe != null && stripe.contains(fragment.id()), "%s is in no stripe", fragment.id());
+    return stripe;
+  }
+
+  /** Returns the location of a chunk's image, or null if it has none. */
+  public @Nullable ImageLocation locateImage(ChunkRow chunk) {
+    TierIndex tiers = new TierIndex(source);
+    ImageRow image = tiers.image(chunk.id());
+    if (image == null) {
+      return null;
+    }
+    Stripe stripe = stripe(chunk.id());
+    List<FragmentLocation> fragments =
+        stripe == null
+            ? List.of()
+            : stripe.fragments().stream()
+                .map(each -> new FragmentLocation(decision(each).at(), valid(each, decision(each))))
+                .toList();
+    return new ImageLocation(
+        tiers.existing(image.tier()).tier(),
+        new ImageId(chunk.id(), image.attempt()),
+        decision(chunk).at(),
+        image.bytes(),
+        fragments);
   }
 
   /** Returns all files that refer to a chunk, including deleted ones. */
@@ -303,6 +359,14 @@ public final class ChunkIndex {
    */
   public boolean isRestored(ChunkId chunk) {
     return chunk.value() < Counters.read(source, Counter.SPARED_TO);
+  }
+
+  /**
+   * Whether the lost masters may have issued or used this id, which is then never deleted as an
+   * orphan.
+   */
+  public boolean isSpared(ChunkId chunk) {
+    return isRestored(chunk) && chunk.value() >= Counters.read(source, Counter.SPARED_FROM);
   }
 
   /**

@@ -89,13 +89,26 @@ public final class ReplicaCommands {
           && garbage.get(key) == null
           && server != null
           && server.generation().equals(each.to().generation())
-          && !registry.isRetiring(store)) {
+          && !registry.isRetiring(store)
+          && !joinsOtherFragment(row, server)) {
         chunks.put(row.with(new Replica(store, each.to().generation())));
         arriving.put(key, counters.getAndIncrement(Counter.NEXT_ORDER));
         planned++;
       }
     }
     return new Result.Cleared(planned);
+  }
+
+  /**
+   * Whether a fragment would share its chunkserver with another one of its stripe. The rows of a
+   * restored stripe may be outdated, and must not prevent its fragments from being adopted.
+   */
+  private boolean joinsOtherFragment(ChunkRow row, ServerRow target) {
+    return row.isFragment()
+        && !index.isRestored(row.id())
+        && index.stripeOf(row).storesOfOthers(row.id()).stream()
+            .map(registry::row)
+            .anyMatch(each -> each != null && each.chunkserver().equals(target.chunkserver()));
   }
 
   /** Records the orders that a store has completed. */
@@ -147,7 +160,7 @@ public final class ReplicaCommands {
         || !row.isReplica(command.store())
         || (row.isValid(command.store())
             && decision.valid().size() - 1
-                < Math.max(tiers.hasIntactImage(row.id()) ? 0 : 1, command.keep()))) {
+                < Math.max(isReplaceable(row) ? 0 : 1, command.keep()))) {
       return new Result.Cleared(0);
     }
     ReplicaKey key = new ReplicaKey(command.store(), row.id().value());
@@ -159,6 +172,13 @@ public final class ReplicaCommands {
       dismiss(row, command.store());
     }
     return new Result.Cleared(1);
+  }
+
+  /** Whether a chunk can be made again without any replica. */
+  private boolean isReplaceable(ChunkRow row) {
+    return row.isFragment()
+        ? index.stripeOf(row).canRebuild(row.id(), (fragment, store) -> true)
+        : tiers.hasIntactImage(row.id());
   }
 
   /**

@@ -7,6 +7,7 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.tiers.TierTables;
 import io.oncefs.master.core.tiers.TierTables.ObjectKey;
@@ -14,10 +15,12 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.master.tables.Table;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FileChange.SetPolicy;
 import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.ImageId;
@@ -40,6 +43,14 @@ final class TierOperations {
   }
 
   private static Refused unknown(String name, OperationContext context) {
+    if (name.contains("+") && ErasureCode.named(name) == null) {
+      return new Refused(
+          Code.INVALID,
+          "there is no erasure code "
+              + Printable.of(name)
+              + "; the codes are "
+              + ErasureCode.names());
+    }
     List<String> names = index(context).tiers().stream().map(each -> each.tier().name()).toList();
     return new Refused(
         Code.INVALID,
@@ -78,7 +89,9 @@ final class TierOperations {
       Tier tier = change.tier();
       TierRow row = index(context).tier(tier.name());
       if (row == null) {
-        if (context.counters().get(Counter.TIERS) >= Tier.COUNT_MAX) {
+        if (!tier.isCode()
+            && index(context).tiers().stream().filter(each -> !each.tier().isCode()).count()
+                >= Tier.COUNT_MAX) {
           return new Refused(
               Code.LIMIT, "a cluster has at most " + Tier.COUNT_MAX + " tiers", Tier.COUNT_MAX);
         }
@@ -170,13 +183,46 @@ final class TierOperations {
     @Override
     public Result apply(SetPolicy change, FileRow found, OperationContext context, Stamp now) {
       Policy policy = change.policy();
-      if (policy != null
+      ErasureCode code = policy == null ? null : ErasureCode.named(policy.tier());
+      Refused refusal = code == null ? null : use(code, context);
+      if (refusal != null) {
+        return refusal;
+      } else if (policy != null
           && !policy.tier().equals(Tier.REPLICATED)
           && index(context).tier(policy.tier()) == null) {
         return unknown(policy.tier(), context);
       }
       context.namespace().set(NamespaceTables.POLICIES, found.id(), policy);
       return OperationContext.status(change.path(), found);
+    }
+
+    /** Makes a code a tier, unless the cluster is too small for it. */
+    private static @Nullable Refused use(ErasureCode code, OperationContext context) {
+      TableSource tables = context.namespace().tables();
+      Registry registry = new Registry(tables::table);
+      long hosts =
+          registry.all().stream()
+              .filter(each -> !registry.isRetiring(each.store()))
+              .map(ServerRow::chunkserver)
+              .distinct()
+              .count();
+      if (hosts < code.fragments()) {
+        return new Refused(
+            Code.INVALID,
+            "the code "
+                + code.name()
+                + " needs "
+                + code.fragments()
+                + " chunkservers, and the cluster has "
+                + hosts);
+      }
+      if (index(context).tier(code.name()) == null) {
+        context.counters().add(Counter.TIERS, 1);
+        tables
+            .table(TierTables.TIERS)
+            .put(code.name(), new TierRow(Tier.of(code, Tier.MIN_CHUNK_BYTES_DEFAULT), 0, 0, 0));
+      }
+      return null;
     }
   }
 }

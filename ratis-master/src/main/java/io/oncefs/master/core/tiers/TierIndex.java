@@ -11,9 +11,8 @@ import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.Cursor;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.ImageId;
-import io.oncefs.protocol.ImageLocation;
-import io.oncefs.protocol.Tier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +42,7 @@ public final class TierIndex {
   /** Returns the tiers by name. */
   public List<TierRow> tiers() {
     return hasTiers()
-        ? Scans.values(source.rows(TierTables.TIERS).scan(null, null), Tier.COUNT_MAX)
+        ? Scans.values(source.rows(TierTables.TIERS).scan(null, null), Integer.MAX_VALUE)
         : List.of();
   }
 
@@ -61,26 +60,26 @@ public final class TierIndex {
     return image != null && !image.damaged();
   }
 
-  /** Returns the location of a chunk's image, or null if it has none. */
-  public @Nullable ImageLocation locate(ChunkRow chunk) {
-    ImageRow image = image(chunk.id());
-    ChunkRow.Decision decision = chunk.decision();
-    return image == null || decision == null
-        ? null
-        : new ImageLocation(
-            existing(image.tier()).tier(),
-            new ImageId(chunk.id(), image.attempt()),
-            decision.at(),
-            image.bytes());
-  }
-
   /**
    * Whether an upload was numbered before a metadata restore. The lost masters may have made its
    * object the only copy of the chunk, or may have ordered it deleted. So it is neither an orphan,
    * nor a reason to release replicas.
    */
+  public boolean isRestored(ImageRow image) {
+    return image.isCoded()
+        ? image.attempt() < Counters.read(source, Counter.SPARED_TO)
+        : isRestored(image.attempt());
+  }
+
+  /** Like {@link #isRestored(ImageRow)}, for an object in a bucket. */
   public boolean isRestored(long attempt) {
     return attempt < Counters.read(source, Counter.RESTORED_ATTEMPTS_TO);
+  }
+
+  /** Whether a fragment belongs to a stripe that is being written, and so has no row yet. */
+  public boolean isBeingWritten(Fragment fragment) {
+    ImageRow upload = upload(fragment.image().chunk());
+    return upload != null && upload.isCoded() && upload.attempt() == fragment.image().attempt();
   }
 
   /** Returns the first intact image in a tier, or null if it has none. It may scan all images. */
@@ -132,13 +131,15 @@ public final class TierIndex {
     }
     ImageRow image = image(id.chunk());
     ImageRow upload = upload(id.chunk());
-    if (image != null && image.attempt() == id.attempt()) {
+    if (image != null && image.isObject(id.attempt())) {
       return Fate.KEEP;
     } else if (!isRestored(id.attempt())) {
-      return upload != null && upload.attempt() == id.attempt() ? Fate.KEEP : Fate.DELETE;
-    } else if (image == null || image.damaged() || image.attempt() < id.attempt()) {
+      return upload != null && upload.isObject(id.attempt()) ? Fate.KEEP : Fate.DELETE;
+    } else if (image == null
+        || image.damaged()
+        || (!image.isCoded() && image.attempt() < id.attempt())) {
       return Fate.ADOPT;
     }
-    return isRestored(image.attempt()) ? Fate.KEEP : Fate.DELETE;
+    return isRestored(image) ? Fate.KEEP : Fate.DELETE;
   }
 }

@@ -11,6 +11,7 @@ import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
@@ -25,6 +26,7 @@ import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ChunkReply.ReplicaSummary;
 import io.oncefs.protocol.ChunkRequest.ListReplicas;
 import io.oncefs.protocol.Destination;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.Clock;
@@ -77,12 +79,16 @@ public final class ChunkReportReconciler {
   private final Clock clock;
   private final long periodNanos;
   private final BiConsumer<StoreId, ChunkId> reportSuspect;
+  private final BiConsumer<Replica, ReplicaSummary> onRestoredFragment;
   private final Map<StoreId, Listing> listings = new HashMap<>();
 
   private final LostTailFencer lostTails;
   private final PostRestoreReplicas restoredReplicas = new PostRestoreReplicas();
   private long lastSequence;
 
+  /**
+   * @param onRestoredFragment called for each complete fragment that only the lost masters knew of
+   */
   public ChunkReportReconciler(
       Proposer proposer,
       TableViews views,
@@ -91,7 +97,8 @@ public final class ChunkReportReconciler {
       EventLoop loop,
       Clock clock,
       long periodMillis,
-      BiConsumer<StoreId, ChunkId> reportSuspect) {
+      BiConsumer<StoreId, ChunkId> reportSuspect,
+      BiConsumer<Replica, ReplicaSummary> onRestoredFragment) {
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
@@ -100,6 +107,7 @@ public final class ChunkReportReconciler {
     this.clock = clock;
     this.periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMillis);
     this.reportSuspect = reportSuspect;
+    this.onRestoredFragment = onRestoredFragment;
     this.lostTails = new LostTailFencer(calls, loop);
   }
 
@@ -330,9 +338,15 @@ public final class ChunkReportReconciler {
           && each.chunk().value() < until
           && each.described()
           && isOrphan(rows, index, store, each)) {
-        if (isAdoptable(index, each)) {
+        Fragment fragment = index.row(each.chunk()) == null ? each.fragment() : null;
+        if (fragment != null
+            && index.isSpared(each.chunk())
+            && each.state() == ReplicaState.SEALED
+            && index.row(fragment.image().chunk()) != null) {
+          onRestoredFragment.accept(new Replica(store, listing.generation), each);
+        } else if (isAdoptable(index, each)) {
           adoptable.add(new CopyPlan(each.chunk(), new Candidate(store, listing.generation)));
-        } else {
+        } else if (fragment == null || !new TierIndex(rows).isBeingWritten(fragment)) {
           orphans.add(each.chunk());
         }
       }

@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Replica;
@@ -21,6 +22,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,45 @@ final class ReplicaVerifier {
   void findIntact(ChunkId chunk, StoreId excluded, Consumer<Map<StoreId, Verdict>> callback) {
     verifyNext(
         chunk, new ArrayDeque<>(othersThan(chunk, excluded)), new LinkedHashMap<>(), callback);
+  }
+
+  /** Returns the stripe of a fragment, or null for any other chunk. */
+  @Nullable Stripe stripeOf(ChunkId chunk) {
+    return views.read(
+        rows -> {
+          ChunkIndex index = new ChunkIndex(rows);
+          ChunkRow row = index.row(chunk);
+          return row != null && row.isFragment() ? index.stripeOf(row) : null;
+        });
+  }
+
+  /**
+   * Verifies the other fragments of a stripe one at a time. The verdict is {@code INTACT} as soon
+   * as enough of them are to rebuild this one, and {@code BAD} if too few can be.
+   */
+  void findIntactFragments(Stripe stripe, ChunkId excluded, Consumer<Verdict> callback) {
+    verifyFragments(
+        stripe.code().data(), new ArrayDeque<>(stripe.othersThan(excluded)), 0, callback);
+  }
+
+  private void verifyFragments(
+      int needed, Deque<ChunkRow> fragments, int unknown, Consumer<Verdict> callback) {
+    ChunkRow next = fragments.poll();
+    if (needed == 0 || next == null) {
+      callback.accept(
+          needed == 0 ? Verdict.INTACT : unknown >= needed ? Verdict.UNKNOWN : Verdict.BAD);
+      return;
+    }
+    verifyNext(
+        next.id(),
+        new ArrayDeque<>(Objects.requireNonNull(next.decision()).valid()),
+        new LinkedHashMap<>(),
+        verdicts -> {
+          boolean intact = verdicts.containsValue(Verdict.INTACT);
+          boolean open = !intact && verdicts.containsValue(Verdict.UNKNOWN);
+          verifyFragments(
+              intact ? needed - 1 : needed, fragments, open ? unknown + 1 : unknown, callback);
+        });
   }
 
   /** Returns the stores of the other valid replicas. */

@@ -7,6 +7,7 @@ import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.leader.replication.ReplicaVerifier.Verdict;
 import io.oncefs.master.model.Command;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Re-checks replicas that were reported as damaged, different or missing, and removes the bad ones.
  * No report is trusted: the replica's own chunkserver reads it again. Only if it is bad is another
  * replica read, and only if that one is intact is the bad one removed. So a replica is never
- * removed unless another has just been verified.
+ * removed unless another has just been verified. The only replica of a fragment is removed once
+ * enough other fragments of its stripe have been.
  *
  * <p>A replica stays suspect until the check is settled. If either replica cannot be read at the
  * moment, the check is retried.
@@ -59,6 +61,7 @@ public final class SuspectReplicas {
   private final Clock clock;
   private final MasterMetrics metrics;
   private final Consumer<StoreId> onDropped;
+  private final Consumer<ChunkId> onStripeDamaged;
   private final MissedReports missed = new MissedReports();
   private final RetryQueue<Suspect> queue =
       new RetryQueue<>(QUEUED_MAX, CONCURRENT_MAX, RETRY_DELAY_NANOS, this::examine);
@@ -69,6 +72,7 @@ public final class SuspectReplicas {
   /**
    * @param onDropped called with a store whose suspect replica did not fit into the queue, and so
    *     remains unchecked
+   * @param onStripeDamaged called with a coded chunk of which too few fragments seem to be intact
    */
   public SuspectReplicas(
       Proposer proposer,
@@ -78,7 +82,8 @@ public final class SuspectReplicas {
       EventLoop loop,
       Clock clock,
       MasterMetrics metrics,
-      Consumer<StoreId> onDropped) {
+      Consumer<StoreId> onDropped,
+      Consumer<ChunkId> onStripeDamaged) {
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
@@ -86,6 +91,7 @@ public final class SuspectReplicas {
     this.clock = clock;
     this.metrics = metrics;
     this.onDropped = onDropped;
+    this.onStripeDamaged = onStripeDamaged;
   }
 
   private record Suspect(ChunkId chunk, StoreId store) {}
@@ -260,10 +266,12 @@ public final class SuspectReplicas {
 
   /** Removes a bad replica if another one was verified as intact. */
   private void removeIfReplaceable(Suspect suspect, Map<StoreId, Verdict> others) {
+    Stripe stripe = verifier.stripeOf(suspect.chunk());
     if (others.containsValue(Verdict.INTACT)) {
-      proposer.propose(
-          new Command.DismissReplica(suspect.chunk(), suspect.store(), 1),
-          answer -> onDismissed(suspect, answer));
+      dismiss(suspect, 1);
+    } else if (stripe != null) {
+      verifier.findIntactFragments(
+          stripe, suspect.chunk(), verdict -> onStripeVerdict(suspect, stripe, verdict));
     } else if (others.containsValue(Verdict.UNKNOWN)) {
       LOG.warn(
           "{} keeps its bad replica of {} until another replica can be verified",
@@ -279,6 +287,30 @@ public final class SuspectReplicas {
       unrepairable.add(suspect.chunk());
       queue.settled(suspect);
     }
+  }
+
+  private void dismiss(Suspect suspect, int keep) {
+    proposer.propose(
+        new Command.DismissReplica(suspect.chunk(), suspect.store(), keep),
+        answer -> onDismissed(suspect, answer));
+  }
+
+  /**
+   * A bad fragment that cannot be rebuilt is kept, because most of its bytes may still be needed.
+   */
+  private void onStripeVerdict(Suspect suspect, Stripe stripe, Verdict others) {
+    if (others == Verdict.INTACT) {
+      dismiss(suspect, 0);
+      return;
+    }
+    LOG.warn(
+        "{} keeps its bad fragment of {} until enough others can be verified",
+        suspect.store(),
+        stripe.chunk());
+    if (others == Verdict.BAD) {
+      onStripeDamaged.accept(stripe.chunk());
+    }
+    postpone(suspect);
   }
 
   private void onDismissed(Suspect suspect, ProposalResult answer) {

@@ -22,6 +22,7 @@ import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.UploadImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
@@ -81,7 +82,8 @@ final class ChunkMove {
       TierIndex tiers = new TierIndex(rows);
       // Appends must never need the bucket.
       TierRow goal = chunks.holdsWriterTable(row) ? null : tiers.tier(goals.of(row));
-      ImageLocation image = tiers.locate(row);
+      ImageLocation image = chunks.locateImage(row);
+      ImageRow stored = tiers.image(chunk);
       boolean damaged = image != null && !tiers.hasIntactImage(chunk);
       return new State(
           row,
@@ -89,7 +91,7 @@ final class ChunkMove {
           goal == null ? null : goal.tier(),
           image,
           damaged,
-          image != null && !damaged && !tiers.isRestored(image.id().attempt()),
+          stored != null && !damaged && !tiers.isRestored(stored),
           tiers.upload(chunk));
     }
 
@@ -130,7 +132,7 @@ final class ChunkMove {
     } else if (state.pendingTier() == null) {
       done.run();
     } else if (image != null && image.tier().equals(goal) && state.reliable()) {
-      verify(image, () -> logIf(true, ImageStep.of(Kind.RELEASE, image)));
+      verify(image, () -> logIf(isComplete(image), ImageStep.of(Kind.RELEASE, image)));
     } else if (holders.isEmpty()) {
       recall();
     } else if (goal != null) {
@@ -142,8 +144,23 @@ final class ChunkMove {
     }
   }
 
+  /** A stripe that is being repaired does not justify the release of replicas. */
+  private boolean isComplete(ImageLocation image) {
+    return image.fragments().stream()
+        .allMatch(
+            fragment ->
+                fragment.replicas().stream()
+                    .anyMatch(
+                        replica ->
+                            live.stream().anyMatch(each -> each.store().equals(replica.store()))));
+  }
+
   private void beginUpload(Tier tier, ServerRow source) {
-    if (!context.health(tier.name()).tryStart(UploadImage.class, context.nanos())) {
+    ErasureCode code = tier.code();
+    List<ServerRow> targets =
+        code == null ? List.of() : StripeEncoding.place(context, code, sealedAt.length());
+    if ((code != null && targets.size() < code.fragments())
+        || !context.health(tier.name()).tryStart(UploadImage.class, context.nanos())) {
       done.run();
       return;
     }
@@ -151,11 +168,14 @@ final class ChunkMove {
         List.of(ImageStep.of(Kind.BEGIN, tier.name(), new ImageId(row.id(), 0))),
         applied -> {
           ImageRow upload = context.read(rows -> new TierIndex(rows).upload(row.id()));
-          if (applied && upload != null && upload.tier().equals(tier.name())) {
+          if (!applied || upload == null || !upload.tier().equals(tier.name())) {
+            done.run();
+          } else if (code == null) {
             upload(
                 new UploadImage(tier, new ImageId(row.id(), upload.attempt()), sealedAt), source);
           } else {
-            done.run();
+            new StripeEncoding(context, tier, source, reply -> onReplicaFailed(source, reply), done)
+                .start(new ImageId(row.id(), upload.attempt()), sealedAt, targets);
           }
         });
   }

@@ -112,6 +112,9 @@ final class TierScan {
           next = row.id();
           return actions;
         }
+        if (row.isFragment()) {
+          continue;
+        }
         partial.replicatedBytes += row.replicas().isEmpty() ? 0 : row.sealedLength();
         boolean movable =
             row.sealedLength() >= minBytes

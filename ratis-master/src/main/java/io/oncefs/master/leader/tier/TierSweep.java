@@ -55,6 +55,7 @@ final class TierSweep {
   private final Set<ChunkId> present = new HashSet<>();
 
   private boolean busy;
+  private boolean again;
   private long sweepDueNanos;
   private long callDueNanos;
 
@@ -76,10 +77,16 @@ final class TierSweep {
     return restored;
   }
 
+  /** Starts a sweep soon, or another one if one is running. */
+  void sweepAgain() {
+    again = true;
+  }
+
   void tick() {
     restored.tick();
     long now = context.nanos();
-    if (!busy && after == null && now - sweepDueNanos >= 0) {
+    if (!busy && after == null && (again || now - sweepDueNanos >= 0)) {
+      again = false;
       after = "";
       comparedTo = new ChunkId(1);
       callDueNanos = now;
@@ -134,9 +141,7 @@ final class TierSweep {
       ChunkRow chunk = new ChunkIndex(rows).row(each.id().chunk());
       TierIndex.Fate fate = index.fateOf(tier.name(), each.id(), chunk);
       ImageRow image = index.image(each.id().chunk());
-      if (image != null
-          && image.attempt() == each.id().attempt()
-          && image.bytes() == each.bytes()) {
+      if (image != null && image.isObject(each.id().attempt()) && image.bytes() == each.bytes()) {
         present.add(each.id().chunk());
       } else if (fate == TierIndex.Fate.DELETE) {
         steps.add(ImageStep.of(Kind.ORPHAN, tier.name(), each.id()));

@@ -10,11 +10,13 @@ import io.oncefs.master.core.Counts;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.StoredFragment;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.seal.SearchResult;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +47,9 @@ public final class Tiering {
   private final ChunkMover mover;
   private final TierScan scan;
   private final ImageDeleter deleter;
+  private final RestoredStripes restoredStripes;
   private final Map<String, TierSweep> sweeps = new TreeMap<>();
+  private long damagedStripes;
 
   /**
    * The parts of the master that the work uses.
@@ -77,6 +82,7 @@ public final class Tiering {
             mover,
             new TailRetirement(context, environment.seal(), environment.openTail()));
     this.deleter = new ImageDeleter(context);
+    this.restoredStripes = new RestoredStripes(context);
   }
 
   /** Ends the period. Work in progress has no further effect. */
@@ -86,25 +92,30 @@ public final class Tiering {
 
   /** Runs the work that is due. Call it every few hundred milliseconds. */
   public void tick() {
-    List<Tier> tiers = tiers().stream().map(TierRow::tier).toList();
+    restoredStripes.tick();
+    List<TierRow> rows = tiers();
+    List<Tier> tiers = rows.stream().map(TierRow::tier).toList();
     sweeps.values().removeIf(each -> !tiers.contains(each.tier()));
     if (tiers.isEmpty()) {
       return;
     }
     scan.tick();
     mover.tick();
+    long damaged =
+        rows.stream().filter(each -> each.tier().isCode()).mapToLong(TierRow::damaged).sum();
+    if (damaged > damagedStripes) {
+      // After a metadata restore, such a chunk may be in a bucket.
+      sweeps.values().forEach(TierSweep::sweepAgain);
+    }
+    damagedStripes = damaged;
+    long sweepNanos = TimeUnit.MILLISECONDS.toNanos(environment.sweepMillis());
     for (Tier each : tiers) {
-      sweeps
-          .computeIfAbsent(
-              each.name(),
-              name ->
-                  new TierSweep(
-                      context,
-                      each,
-                      mover,
-                      TimeUnit.MILLISECONDS.toNanos(environment.sweepMillis())))
-          .tick();
-      deleter.tick(each);
+      if (!each.isCode()) {
+        sweeps
+            .computeIfAbsent(each.name(), name -> new TierSweep(context, each, mover, sweepNanos))
+            .tick();
+        deleter.tick(each);
+      }
       if (!scan.isDestination(each.name())) {
         context.health(each.name()).forget(ChunkRequest.UploadImage.class);
       }
@@ -124,11 +135,17 @@ public final class Tiering {
     }
   }
 
+  /** Handles a listed fragment that only the masters before a restore knew of. */
+  public void onRestoredFragment(Replica holder, ChunkReply.ReplicaSummary replica) {
+    restoredStripes.add(
+        Objects.requireNonNull(replica.fragment()), new StoredFragment(replica.prepared(), holder));
+  }
+
   /** Adds what the tiers have to the search for the replicas of a restored open chunk. */
   public SearchResult search(ChunkId chunk, SearchResult onServers) {
-    boolean awaited = false;
-    Replica recalled = null;
-    for (TierRow each : tiers()) {
+    boolean awaited = restoredStripes.mayHold(chunk);
+    Replica recalled = restoredStripes.recalled(chunk);
+    for (TierRow each : tiers().stream().filter(row -> !row.tier().isCode()).toList()) {
       TierSweep sweep = sweeps.get(each.tier().name());
       awaited |= sweep == null || sweep.restored().mayHold(chunk);
       recalled = recalled == null && sweep != null ? sweep.restored().recalled(chunk) : recalled;
@@ -223,8 +240,23 @@ public final class Tiering {
               scan.backlogBytes(name),
               each.damaged(),
               toDelete,
-              context.health(name).error()));
+              error(each)));
     }
     return new MasterReply.Tiers(all, all.isEmpty() ? -1 : scan.replicatedBytes());
+  }
+
+  private String error(TierRow row) {
+    String name = row.tier().name();
+    ErasureCode code = row.tier().code();
+    if (code != null && (row.images() > 0 || scan.backlogBytes(name) > 0)) {
+      int hosts = StripeEncoding.place(context, code, 0).size();
+      if (hosts < code.fragments()) {
+        return "it needs "
+            + code.fragments()
+            + " chunkservers in service with free space, and has "
+            + hosts;
+      }
+    }
+    return context.health(name).error();
   }
 }

@@ -6,6 +6,8 @@ import io.oncefs.master.log.codec.proto.TierRows;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.StoredFragment;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.FileProperties.Policy;
@@ -77,9 +79,22 @@ public final class TierCodecs {
               .setChunk(each.id().chunk().value())
               .setAttempt(each.id().attempt())
               .setBytes(each.bytes())
-              .addAllVerified(each.verified().stream().map(Part::write).toList()));
+              .addAllVerified(each.verified().stream().map(Part::write).toList())
+              .addAllFragments(each.fragments().stream().map(TierCodecs::write).toList()));
     }
     return to.build();
+  }
+
+  private static Entries.StoredFragment write(StoredFragment fragment) {
+    Entries.StoredFragment.Builder to =
+        Entries.StoredFragment.newBuilder().setAt(Part.write(fragment.at()));
+    Replica replica = fragment.replica();
+    return (replica == null ? to : to.setReplica(Part.write(replica))).build();
+  }
+
+  private static StoredFragment read(Entries.StoredFragment from) {
+    return new StoredFragment(
+        Part.read(from.getAt()), from.hasReplica() ? Part.readReplica(from.getReplica()) : null);
   }
 
   static Command read(Entries.ChangeImages from) {
@@ -92,7 +107,8 @@ public final class TierCodecs {
                         each.getTier(),
                         new ImageId(new ChunkId(each.getChunk()), each.getAttempt()),
                         each.getBytes(),
-                        each.getVerifiedList().stream().map(Part::readStore).toList()))
+                        each.getVerifiedList().stream().map(Part::readStore).toList(),
+                        each.getFragmentsList().stream().map(TierCodecs::read).toList()))
             .toList());
   }
 }

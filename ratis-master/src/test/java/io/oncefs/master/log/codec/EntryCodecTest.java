@@ -20,10 +20,12 @@ import io.oncefs.master.model.ImageStep;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.PlannedChunk;
+import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.StoredFragment;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
@@ -77,7 +79,12 @@ class EntryCodecTest {
                             "archive",
                             new ImageId(new ChunkId(2), 3),
                             4,
-                            List.of(CANDIDATES.get(0).store())))
+                            List.of(CANDIDATES.get(0).store()),
+                            List.of(
+                                new StoredFragment(Position.ZERO, null),
+                                new StoredFragment(
+                                    new Position(5, 6, new Digest(7)),
+                                    new Replica(STORE, new Generation(8))))))
                 .toList()),
         new Command.EmptyTrash(86_400_000, 100),
         new Command.PlanCopies(List.of(new CopyPlan(new ChunkId(2), CANDIDATES.get(1)))),

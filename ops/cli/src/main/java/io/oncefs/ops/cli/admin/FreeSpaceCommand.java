@@ -104,7 +104,10 @@ public final class FreeSpaceCommand implements Callable<Integer> {
       return null;
     }
     try (ChunkInspector masters = cluster.inspector()) {
-      return masters.tiers().tiers().stream().mapToLong(TierStatus::bytes).sum();
+      return masters.tiers().tiers().stream()
+          .filter(each -> !each.tier().isCode())
+          .mapToLong(TierStatus::bytes)
+          .sum();
     } catch (ChunkInspector.Failed failed) {
       options.say("warning: the tiers are not counted: " + failed.getMessage());
       return null;

@@ -16,8 +16,11 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Inspected;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.Tier;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -122,7 +125,7 @@ public final class ChunkCommand {
   @Command(
       name = "inspect",
       mixinStandardHelpOptions = true,
-      description = "Shows the state of each replica of a chunk.")
+      description = "Shows the state of each replica or fragment of a chunk.")
   int inspect(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -135,34 +138,64 @@ public final class ChunkCommand {
     Grid grid = Grid.of("store", "address", "state", "lsn", "length", "digest", "committed");
     try (ChunkInspector inspector = cluster.replicaInspector()) {
       ChunkInfo chunk = describe(inspector, number);
-      if (!chunk.tier().isEmpty()) {
+      ChunkId id = chunk.description().chunk();
+      ImageLocation stripe =
+          ErasureCode.named(chunk.tier()) == null
+              ? null
+              : inspector.locateImage(id).join().orElse(null);
+      if (stripe != null && stripe.tier().isCode()) {
         options.say(
             "chunk "
                 + number
-                + " is in tier "
-                + chunk.tier()
-                + "; these servers read it from there");
-      }
-      for (ReplicaLocation each : chunk.description().replicas()) {
-        ChunkReply reply =
-            inspector.call(each, new ChunkRequest.Inspect(chunk.description().chunk()));
-        if (reply instanceof Inspected inspected) {
-          grid.row(
-              each.store().toString(),
-              each.address(),
-              inspected.state().name(),
-              inspected.prepared().lsn(),
-              inspected.prepared().length(),
-              inspected.prepared().digest().toString(),
-              inspected.committed());
-        } else {
-          options.say(each.address() + ": " + reply);
-          grid.row(each.store().toString(), each.address(), "SILENT", null, null, null, null);
+                + " is erasure coded with "
+                + stripe.tier().name()
+                + "; these are its fragments, in order");
+        for (int index = 0; index < stripe.fragments().size(); index++) {
+          List<ReplicaLocation> holders = stripe.fragments().get(index).replicas();
+          if (holders.isEmpty()) {
+            grid.row(null, null, "ABSENT", null, null, null, null);
+          }
+          addReplicas(grid, inspector, stripe.fragment(index).id(), holders, options);
         }
+      } else {
+        if (!chunk.tier().isEmpty()) {
+          options.say(
+              "chunk "
+                  + number
+                  + " is in tier "
+                  + chunk.tier()
+                  + "; these servers read it from there");
+        }
+        addReplicas(grid, inspector, id, chunk.description().replicas(), options);
       }
     }
     options.output().print(grid);
     return ExitCode.OK.number();
+  }
+
+  private static void addReplicas(
+      Grid grid,
+      ChunkInspector inspector,
+      ChunkId chunk,
+      List<ReplicaLocation> replicas,
+      OutputOptions options)
+      throws InterruptedException {
+    for (ReplicaLocation each : replicas) {
+      ChunkReply reply = inspector.call(each, new ChunkRequest.Inspect(chunk));
+      if (reply instanceof Inspected inspected) {
+        grid.row(
+            each.store().toString(),
+            each.address(),
+            inspected.state().name(),
+            inspected.prepared().lsn(),
+            inspected.prepared().length(),
+            inspected.prepared().digest().toString(),
+            inspected.committed());
+      } else {
+        options.say(each.address() + ": " + reply);
+        grid.row(each.store().toString(), each.address(), "SILENT", null, null, null, null);
+      }
+    }
   }
 
   @Command(

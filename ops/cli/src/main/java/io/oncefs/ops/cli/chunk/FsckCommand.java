@@ -26,8 +26,9 @@ import picocli.CommandLine.Parameters;
     description =
         "Verifies the replicas of all sealed chunks under a path. Each replica is read and compared"
             + " with the masters' records. A shared chunk is read once, and a chunk in a tier is"
-            + " downloaded from there. Open chunks are counted but skipped. Exits with 10 if there"
-            + " is a problem, or with --repair if one remains.",
+            + " downloaded from there. Each fragment of an erasure-coded chunk is read too. Open"
+            + " chunks are counted but skipped. Exits with 10 if there is a problem, or with"
+            + " --repair if one remains.",
     footer = {"oncefs fsck /", "oncefs fsck --repair /logs"})
 public final class FsckCommand implements Callable<Integer> {
   private static final int SECONDS_MAX = 604_800;

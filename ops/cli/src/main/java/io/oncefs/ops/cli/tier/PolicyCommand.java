@@ -10,6 +10,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.protocol.ErasureCode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "policy",
     mixinStandardHelpOptions = true,
-    description = "Moves the old chunks of files to a tier, and back.")
+    description = "Moves old chunks to a tier or an erasure code, and back.")
 public final class PolicyCommand {
   @Command(
       name = "set",
@@ -32,7 +33,10 @@ public final class PolicyCommand {
       description =
           "Sets the storage policy of a file, or of all files below a directory. Chunks move in the"
               + " background; `oncefs tier ls` shows the backlog.",
-      footer = "oncefs policy set /logs --tier archive --after 7d")
+      footer = {
+        "oncefs policy set /logs --tier archive --after 7d",
+        "oncefs policy set /logs --code 6+3 --after 1h"
+      })
   int set(
       @Mixin ClusterOptions cluster,
       @Parameters(
@@ -44,19 +48,30 @@ public final class PolicyCommand {
       @Option(
               names = "--tier",
               paramLabel = "NAME",
-              required = true,
-              description = "A tier, or `replicated` to keep the chunks on the chunkservers.")
-          String tier,
+              description = "A tier, or `replicated` to keep the chunks replicated.")
+          @Nullable String tierName,
+      @Option(
+              names = "--code",
+              paramLabel = "CODE",
+              description =
+                  "Instead of a tier, an erasure code: 3+2, 6+3 or 10+4. It needs as many"
+                      + " chunkservers as its numbers add up to.")
+          @Nullable String code,
       @Option(
               names = "--after",
               paramLabel = "DURATION",
               converter = Quantities.Age.class,
               description =
                   "How long after its seal a chunk moves, such as 0s, 12h or 7d. Required with a"
-                      + " tier.")
+                      + " tier or a code.")
           @Nullable Duration after)
       throws CommandFailure, OnceFsException {
-    if (tier.equals(StoragePolicy.REPLICATED.tier()) != (after == null)) {
+    String tier = code == null ? tierName : code;
+    if (tier == null || (code != null && tierName != null)) {
+      throw new CommandFailure(ExitCode.USAGE, "give either --tier or --code");
+    } else if (code != null && ErasureCode.named(code) == null) {
+      throw new CommandFailure(ExitCode.USAGE, "--code must be one of " + ErasureCode.names());
+    } else if (tier.equals(StoragePolicy.REPLICATED.tier()) != (after == null)) {
       throw new CommandFailure(
           ExitCode.USAGE,
           after == null

@@ -8,6 +8,7 @@ import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.Tier;
@@ -44,8 +45,12 @@ public final class TierCommand {
           String name,
       @Parameters(
               index = "1",
+              arity = "0..1",
+              defaultValue = "",
               paramLabel = "URL",
-              description = "s3://BUCKET or s3://BUCKET/PREFIX. The bucket must exist.")
+              description =
+                  "s3://BUCKET or s3://BUCKET/PREFIX. The bucket must exist. Omit it to set the"
+                      + " --min-size of an erasure code, such as 6+3.")
           String url,
       @Option(
               names = "--endpoint",
@@ -67,6 +72,22 @@ public final class TierCommand {
               description = "Smaller chunks stay replicated. Default: ${DEFAULT-VALUE}.")
           long minBytes)
       throws CommandFailure, InterruptedException {
+    ErasureCode code = ErasureCode.named(name);
+    Tier tier =
+        code != null && url.isEmpty() && endpoint.isEmpty()
+            ? Tier.of(code, minBytes)
+            : inBucket(name, url, endpoint, region, minBytes);
+    String problem = tier.problem();
+    if (problem != null) {
+      throw new CommandFailure(ExitCode.USAGE, problem);
+    }
+    change(cluster, request -> new TierChange.SetTier(request, tier));
+    return ExitCode.OK.number();
+  }
+
+  private static Tier inBucket(
+      String name, String url, String endpoint, String region, long minBytes)
+      throws CommandFailure {
     Matcher parts = URL.matcher(url);
     if (!parts.matches()) {
       throw new CommandFailure(
@@ -78,21 +99,15 @@ public final class TierCommand {
         parts.group(2).isEmpty() || parts.group(2).endsWith("/")
             ? parts.group(2)
             : parts.group(2) + "/";
-    Tier tier =
-        new Tier(name, endpoint.replaceFirst("/$", ""), region, parts.group(1), prefix, minBytes);
-    String problem = tier.problem();
-    if (problem != null) {
-      throw new CommandFailure(ExitCode.USAGE, problem);
-    }
-    change(cluster, request -> new TierChange.SetTier(request, tier));
-    return ExitCode.OK.number();
+    return new Tier(
+        name, endpoint.replaceFirst("/$", ""), region, parts.group(1), prefix, minBytes);
   }
 
   @Command(
       name = "ls",
       description =
-          "Lists the tiers with what they hold, the bytes that wait to move into or out of them,"
-              + " and any error.")
+          "Lists the tiers and the erasure codes in use with what they hold, the bytes that wait to"
+              + " move into or out of them, and any error.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options, @Mixin SizeOptions sizes)
       throws CommandFailure, InterruptedException {
     Grid grid =
@@ -113,9 +128,9 @@ public final class TierCommand {
         Tier tier = each.tier();
         grid.row(
             tier.name(),
-            tier.url(),
+            tier.isCode() ? null : tier.url(),
             tier.endpoint().isEmpty() ? null : tier.endpoint(),
-            tier.region(),
+            tier.isCode() ? null : tier.region(),
             sizes.cell(tier.minChunkBytes(), options),
             each.chunks(),
             sizes.cell(each.bytes(), options),

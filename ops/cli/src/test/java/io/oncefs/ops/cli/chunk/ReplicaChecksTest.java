@@ -31,7 +31,10 @@ class ReplicaChecksTest {
 
   private final List<Call> calls = new ArrayList<>();
   private final ReplicaChecks checks =
-      new ReplicaChecks(this::ask, (server, chunk) -> fail("no chunk is in a tier"));
+      new ReplicaChecks(
+          this::ask,
+          (server, chunk) -> fail("no chunk is in a tier"),
+          chunk -> fail("no chunk is coded"));
 
   private record Call(String server, ChunkId chunk, CompletableFuture<ChunkReply> answer) {
     @Override

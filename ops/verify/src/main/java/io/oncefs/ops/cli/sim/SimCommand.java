@@ -49,8 +49,7 @@ public final class SimCommand implements Callable<Integer> {
       names = "--workload",
       paramLabel = "NAME",
       description =
-          "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, except EDITS, BANK and"
-              + " UPGRADE.")
+          "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, up to DELETIONS.")
   private @Nullable Workload workload;
 
   @Option(

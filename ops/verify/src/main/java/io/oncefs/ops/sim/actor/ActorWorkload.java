@@ -50,6 +50,11 @@ public abstract class ActorWorkload {
   /** Returns the actors of one client. */
   protected abstract List<Actor> actors(SimClient client, int index);
 
+  /** Returns how long the faults go on after the last operation has started. */
+  public long furtherFaultNanos() {
+    return 0;
+  }
+
   /** Brings the files to rest after the last fault. */
   public abstract void settle(SimClient client);
 

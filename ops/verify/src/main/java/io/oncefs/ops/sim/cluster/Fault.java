@@ -42,6 +42,8 @@ public enum Fault {
   LOSE_SUFFIX,
   /** A byte of a sealed replica is corrupted, while another valid replica is intact. */
   DAMAGE_BYTE,
+  /** A byte of a fragment is corrupted, while enough others of its stripe are intact. */
+  DAMAGE_FRAGMENT,
   /** A server restarts with an empty disk, and so as a new store. */
   LOSE_DISK,
   NEW_SERVER,

@@ -135,6 +135,18 @@ public final class SimBucket implements BucketClient {
     return Slice.of(range);
   }
 
+  /**
+   * Applies {@link BucketFault#BAD_READ} to bytes from elsewhere, as if they were damaged in
+   * memory.
+   */
+  Slice maybeFlipBit(Slice bytes) {
+    if (bytes.length() == 0 || !hits(BucketFault.BAD_READ)) {
+      return bytes;
+    }
+    readBadly = true;
+    return Slice.of(withFlippedBit(bytes.toBytes()));
+  }
+
   /** Returns short pages, as a real store may. */
   @Override
   public List<Entry> list(Tier tier, String prefix, String startAfter, int max) throws IOException {

@@ -3,6 +3,8 @@ package io.oncefs.ops.sim.cluster;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.check.DurabilityOracle;
 import io.oncefs.ops.check.ReplicaOracle;
 import io.oncefs.ops.sim.coverage.CoverageObserver;
@@ -16,6 +18,7 @@ import io.oncefs.runtime.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /** A simulated cluster of masters, chunkservers and clients on one event queue. */
 public final class SimCluster {
@@ -54,7 +57,8 @@ public final class SimCluster {
     this.raft = new SimRaft(scheduler, masterCount, oracle);
     this.network = new SimNetwork(scheduler, raft.coverage, durabilityOracle);
     this.clocksDiffer = expected.contains(Fault.CLOCK_RATES);
-    this.disksCorrupt = expected.contains(Fault.DAMAGE_BYTE);
+    this.disksCorrupt =
+        expected.contains(Fault.DAMAGE_BYTE) || expected.contains(Fault.DAMAGE_FRAGMENT);
     this.faults = faults;
     this.outsider =
         new SimProcess("outsider:1", new SimHost(scheduler, faults), Role.CLIENT, Role.ADMIN);
@@ -84,6 +88,17 @@ public final class SimCluster {
     SimServer server = new SimServer(this, freshStore(), servers.size() + 1, clockRate(), faults);
     servers.add(server);
     return server;
+  }
+
+  /** Reads the tables of the most up-to-date master. */
+  public <T> T read(Function<RowSource, T> query) {
+    SimMaster newest = masters.get(0);
+    for (SimMaster each : masters) {
+      newest = each.tables().applied().index() > newest.tables().applied().index() ? each : newest;
+    }
+    try (ReadView view = newest.tables().view()) {
+      return query.apply(view::rows);
+    }
   }
 
   /** Whether any disk has been replaced. */

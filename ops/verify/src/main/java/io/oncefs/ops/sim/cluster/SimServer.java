@@ -185,6 +185,7 @@ public final class SimServer extends SimNode {
             network.masterCalls(started),
             opened,
             cluster.bucket,
+            new SimFragments(cluster, address),
             shard -> committer,
             settings(),
             EngineMeter.NONE,

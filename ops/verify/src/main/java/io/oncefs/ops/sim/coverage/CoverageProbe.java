@@ -116,6 +116,17 @@ public enum CoverageProbe {
   IMAGE_INTACT("an image passed its check again"),
   IMAGE_ORPHAN("a sweep found an orphaned object"),
   IMAGE_DELETED("an object was deleted"),
+  // Only the workload with erasure codes reaches the following branches.
+  STRIPE_RELEASE("replicas were released in favour of a stripe"),
+  STRIPE_CANCEL("the writing of a stripe was abandoned"),
+  STRIPE_DROP("a stripe was dropped in favour of replicas"),
+  STRIPE_DAMAGED("a stripe failed its check"),
+  STRIPE_ADOPT("a stripe from before a restore was adopted"),
+  STRIPE_ADOPT_DEGRADED("such a stripe was adopted although it lacked a fragment"),
+  FRAGMENT_DAMAGED("a bad fragment was removed"),
+  FRAGMENT_REBUILT("a fragment was ordered that no running server had"),
+  FRAGMENT_EVACUATED("a fragment was ordered off a server that was being decommissioned"),
+  FRAGMENT_MOVED("a fragment was ordered off another running server"),
   // Only the bank workload reaches the branches from here on.
   TRANSFER_DUPLICATE("a sequence was run again after its commit"),
   TRANSFER_RESUMED("a sequence was run again while it was prepared"),
@@ -144,7 +155,12 @@ public enum CoverageProbe {
 
   /** Returns whether only the workload with tiers can reach it. */
   public boolean needsTiers() {
-    return compareTo(IMAGE_BEGIN) >= 0 && !needsBank();
+    return compareTo(IMAGE_BEGIN) >= 0 && compareTo(STRIPE_RELEASE) < 0;
+  }
+
+  /** Returns whether only the workload with erasure codes can reach it. */
+  public boolean needsCodes() {
+    return compareTo(STRIPE_RELEASE) >= 0 && !needsBank();
   }
 
   /** Returns whether only the bank workload can reach it. */

@@ -3,20 +3,24 @@ package io.oncefs.ops.sim.nemesis;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Replica;
-import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.sim.cluster.SimCluster;
-import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Damages and loses disks. It checks first that a good copy of everything remains. */
 final class DiskFaultInjector {
@@ -45,6 +49,8 @@ final class DiskFaultInjector {
     }
     boolean safe =
         rows().stream().noneMatch(row -> sealMayDependOn(server, row))
+            && stripes().stream()
+                .allMatch(each -> survives(each, (fragment, holder) -> holder == server))
             && holders().stream()
                 .allMatch(
                     holders ->
@@ -87,7 +93,7 @@ final class DiskFaultInjector {
     List<Runnable> candidates = new ArrayList<>();
     for (ChunkRow each : rows()) {
       ChunkRow.Decision decision = each.decision();
-      if (decision != null && decision.at().length() > 0) {
+      if (decision != null && decision.at().length() > 0 && !each.isFragment()) {
         List<SimServer> intact =
             cluster.servers.stream().filter(it -> holdsIntact(it, each.id(), decision)).toList();
         if (intact.size() > 1) {
@@ -103,6 +109,49 @@ final class DiskFaultInjector {
     return true;
   }
 
+  /**
+   * Corrupts a byte of a fragment that its stripe can do without. Returns whether there was one.
+   */
+  boolean damageFragment() {
+    List<Stripe> stripes = stripes();
+    if (stripes.isEmpty()) {
+      return false;
+    }
+    Stripe stripe = stripes.get(random.nextInt(stripes.size()));
+    ChunkRow row = stripe.fragments().get(random.nextInt(stripe.fragments().size()));
+    SimServer victim =
+        cluster.servers.stream()
+            .filter(each -> holdsIntact(each, row.id(), Objects.requireNonNull(row.decision())))
+            .findFirst()
+            .orElse(null);
+    if (victim == null || !survives(stripe, (fragment, holder) -> fragment.equals(row.id()))) {
+      return false;
+    }
+    victim.damage(row.id(), random.nextLong(row.sealedLength()));
+    return true;
+  }
+
+  /** Whether enough intact fragments remain without those that a fault takes. */
+  private boolean survives(Stripe stripe, BiPredicate<ChunkId, SimServer> taken) {
+    return stripe.count(
+            (fragment, store) ->
+                cluster.servers.stream()
+                    .anyMatch(
+                        each ->
+                            each.id().equals(store)
+                                && !taken.test(fragment, each)
+                                && !each.corruptReplicas().contains(fragment)))
+        >= stripe.code().data();
+  }
+
+  private List<Stripe> stripes() {
+    return rows().stream().flatMap(each -> Stream.ofNullable(stripeOf(each))).toList();
+  }
+
+  private @Nullable Stripe stripeOf(ChunkRow chunk) {
+    return cluster.read(rows -> new ChunkIndex(rows).stripe(chunk.id()));
+  }
+
   private static boolean holdsIntact(SimServer server, ChunkId chunk, ChunkRow.Decision decision) {
     return decision.valid().contains(server.id())
         && server.isUp()
@@ -112,13 +161,8 @@ final class DiskFaultInjector {
 
   /** Returns all chunks from the most up-to-date master. */
   private List<ChunkRow> rows() {
-    SimMaster newest = cluster.masters.get(0);
-    for (SimMaster each : cluster.masters) {
-      newest = each.tables().applied().index() > newest.tables().applied().index() ? each : newest;
-    }
-    try (ReadView view = newest.tables().view()) {
-      return Scans.values(view.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE);
-    }
+    return cluster.read(
+        rows -> Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE));
   }
 
   /** For each chunk that may hold data, returns the stores that hold all its committed bytes. */
@@ -128,7 +172,7 @@ final class DiskFaultInjector {
       ChunkRow.Decision decision = each.decision();
       if (decision == null) {
         holders.add(each.replicas().stream().map(Replica::store).toList());
-      } else if (decision.at().lsn() > 0) {
+      } else if (decision.at().lsn() > 0 && !each.isFragment() && stripeOf(each) == null) {
         holders.add(decision.valid());
       }
     }

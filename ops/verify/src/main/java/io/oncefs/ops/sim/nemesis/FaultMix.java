@@ -99,7 +99,9 @@ public enum FaultMix {
   /**
    * All faults, except those that could destroy the last good copy in combination with the others.
    */
-  EVERYTHING(EnumSet.complementOf(EnumSet.of(Fault.LOSE_SUFFIX, Fault.DAMAGE_BYTE)));
+  EVERYTHING(
+      EnumSet.complementOf(
+          EnumSet.of(Fault.LOSE_SUFFIX, Fault.DAMAGE_BYTE, Fault.DAMAGE_FRAGMENT)));
 
   private final EnumSet<Fault> faults;
 

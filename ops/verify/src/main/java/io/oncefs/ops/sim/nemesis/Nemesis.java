@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 /** Injects faults at random times until it is stopped, and then heals the cluster. */
 public final class Nemesis {
   private static final long SECOND = 1_000_000_000L;
-  private static final int SERVERS_MAX = 6;
+  private static final int NEW_SERVERS_MAX = 2;
   private static final int FLAPS_MAX = 12;
 
   /** The length of a chunkserver's lease. */
@@ -137,6 +137,7 @@ public final class Nemesis {
       case TABLE_MEMORY_TAKEN -> takeTableMemory(pick(cluster.servers));
       case LOSE_SUFFIX -> loseSuffix();
       case DAMAGE_BYTE -> disks.damageByte();
+      case DAMAGE_FRAGMENT -> disks.damageFragment();
       case LOSE_DISK -> loseDisk(pick(cluster.servers));
       case NEW_SERVER -> newServer();
       case RACE_CLEAN_SEAL -> timed.raceCleanSeal();
@@ -264,7 +265,7 @@ public final class Nemesis {
   }
 
   private boolean newServer() {
-    if (cluster.servers.size() >= SERVERS_MAX) {
+    if (injected.getOrDefault(Fault.NEW_SERVER, 0) >= NEW_SERVERS_MAX) {
       return false;
     }
     cluster.addServer().start();

@@ -1,18 +1,25 @@
 package io.oncefs.ops.sim.tier;
 
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.tiers.TierTables;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.Replica;
 import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.ops.sim.cluster.SimBucket;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.Tier;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,30 +42,63 @@ public final class TierCheck {
     Set<String> unused = new TreeSet<>(bucket.keys());
     for (ChunkRow row :
         Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE)) {
-      ImageLocation image = tiers.locate(row);
+      if (row.isFragment()) {
+        continue;
+      }
+      ImageLocation image = new ChunkIndex(rows).locateImage(row);
       String place = image == null ? Tier.REPLICATED : image.tier().name();
       if (tiers.upload(row.id()) != null || (!row.isOpen() && !place.equals(goals.of(row)))) {
         pending.add(row.id() + " is " + place + ", but belongs in " + goals.of(row) + ": " + row);
       }
       if (image != null
-          && (!unused.remove(SimBucket.keyOf(image)) || !tiers.hasIntactImage(row.id()))) {
+          && (!(image.tier().isCode() || unused.remove(SimBucket.keyOf(image)))
+              || !tiers.hasIntactImage(row.id()))) {
         pending.add(image + " is missing or damaged");
       }
       if (image != null && !row.replicas().isEmpty()) {
         pending.add(row.id() + " has both an image and replicas");
       }
-      if (image != null && tiers.isRestored(image.id().attempt())) {
+      if (image != null && tiers.isRestored(Objects.requireNonNull(tiers.image(row.id())))) {
         // Restored masters keep older uploads of such a chunk, until the chunk is deleted.
         unused.removeIf(
             key -> idOf(key).chunk().equals(row.id()) && tiers.isRestored(idOf(key).attempt()));
       }
     }
+    pending.addAll(sharedChunkservers(rows, true));
     unused.forEach(key -> pending.add("the object " + key + " is orphaned"));
     if (bucket.hasLateCalls()
         || !Scans.keys(rows.rows(TierTables.GARBAGE).scan(null, null), 1).isEmpty()) {
       pending.add("objects are still being written or deleted");
     }
     return pending;
+  }
+
+  /**
+   * Lists the stripes that have two fragments on one chunkserver.
+   *
+   * @param restored whether to include restored stripes, whose rows are outdated for a while
+   */
+  static List<String> sharedChunkservers(RowSource rows, boolean restored) {
+    ChunkIndex index = new ChunkIndex(rows);
+    Registry registry = new Registry(rows);
+    List<String> shared = new ArrayList<>();
+    for (ChunkId chunk :
+        Scans.keys(rows.rows(TierTables.IMAGES).scan(null, null), Integer.MAX_VALUE)) {
+      Stripe stripe = index.stripe(chunk);
+      Map<String, ChunkId> holders = new HashMap<>();
+      for (ChunkRow fragment : stripe == null ? List.<ChunkRow>of() : stripe.fragments()) {
+        for (Replica each : fragment.replicas()) {
+          String chunkserver = Objects.requireNonNull(registry.row(each.store())).chunkserver();
+          ChunkId other = holders.put(chunkserver, fragment.id());
+          if (other != null
+              && !other.equals(fragment.id())
+              && (restored || !index.isRestored(other))) {
+            shared.add(chunkserver + " has two fragments of " + chunk + ": " + stripe);
+          }
+        }
+      }
+    }
+    return shared;
   }
 
   private static ImageId idOf(String key) {

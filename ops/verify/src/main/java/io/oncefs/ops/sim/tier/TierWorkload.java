@@ -15,6 +15,7 @@ import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties.Policy;
@@ -37,9 +38,8 @@ import org.jspecify.annotations.Nullable;
  * checked, it takes a backup of the masters, lets chunks move on, restores the backup, and has
  * everything checked again.
  */
-public final class TierWorkload extends EditWorkload {
+public class TierWorkload extends EditWorkload {
   private static final long SECOND = 1_000_000_000L;
-  private static final List<String> TIERS = List.of("cool", "cold");
 
   /**
    * A file that is written just before the backup, so that its tail is still open in the backup.
@@ -47,16 +47,26 @@ public final class TierWorkload extends EditWorkload {
   private static final String LATE_FILE = "/late";
 
   private final SplittableRandom random;
+  private final List<String> tiers;
   private byte[] lateContent = new byte[0];
   private @Nullable FileId lateFile;
 
   public TierWorkload(SimCluster cluster, Run run, int changes) {
+    this(cluster, run, changes, List.of("cool", "cold"));
+  }
+
+  /**
+   * @param tiers the names of buckets and codes, of which the first is used from the start
+   */
+  TierWorkload(SimCluster cluster, Run run, int changes, List<String> tiers) {
     super(cluster, run, changes);
+    this.tiers = tiers;
     this.random = cluster.scheduler.random();
     cluster.raft.observer = cluster.raft.observer.andThen(this::count);
   }
 
-  private void count(Command command, Outcome outcome) {
+  /** Counts the rare branches that a logged command has reached. */
+  void count(Command command, Outcome outcome) {
     if (command instanceof Command.ChangeImages change
         && outcome.result() instanceof Result.Cleared applied
         && applied.rows() > 0) {
@@ -70,15 +80,20 @@ public final class TierWorkload extends EditWorkload {
   @Override
   public void setUp(SimClient client) {
     super.setUp(client);
-    for (String name : TIERS) {
-      Tier tier = new Tier(name, "", "region", "bucket", name + "/", 1 + random.nextInt(300));
+    for (String name : tiers) {
+      ErasureCode code = ErasureCode.named(name);
+      int minBytes = 1 + random.nextInt(300);
+      Tier tier =
+          code == null
+              ? new Tier(name, "", "region", "bucket", name + "/", minBytes)
+              : Tier.of(code, minBytes);
       run.await(
           client
               .session()
               .change(id -> new TierChange.SetTier(id, tier), MasterReply.Deleted.class),
           "a tier");
     }
-    change(client, id -> new FileChange.SetPolicy(id, "/", new Policy(TIERS.get(0), 0)));
+    change(client, id -> new FileChange.SetPolicy(id, "/", new Policy(tiers.get(0), 0)));
   }
 
   @Override
@@ -119,7 +134,7 @@ public final class TierWorkload extends EditWorkload {
     return switch (random.nextInt(6)) {
       case 0 -> null;
       case 1 -> new Policy(Tier.REPLICATED, 0);
-      default -> new Policy(TIERS.get(random.nextInt(TIERS.size())), random.nextInt(500));
+      default -> new Policy(tiers.get(random.nextInt(tiers.size())), random.nextInt(500));
     };
   }
 

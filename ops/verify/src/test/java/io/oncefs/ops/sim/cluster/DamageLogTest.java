@@ -64,6 +64,9 @@ class DamageLogTest {
             (master, request, timeoutNanos, listener) -> {},
             store,
             new SimBucket(scheduler),
+            (holder, read) -> {
+              throw new AssertionError("there are no fragments");
+            },
             shard -> new SimCommitter(scheduler, host, store),
             NodeSettings.of(List.of("master:1"), "here:1").withScrub(NO_SCRUB),
             EngineMeter.NONE,

@@ -1,0 +1,240 @@
+package io.oncefs.master.leader.tier;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Position;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.servers.Registry;
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ImageRow;
+import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.ImageStep.Kind;
+import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.StoredFragment;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.Refused.Code;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.Fragment;
+import io.oncefs.protocol.FragmentLocation;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.Tier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recovers the stripes that the masters had written between a backup and its restore, from the
+ * fragments that the chunkservers list. A stripe becomes its chunk's image unless the chunk has an
+ * intact one. If the restored tables show the chunk as open, a sealed replica is made first, from
+ * which the seal learns where it ends.
+ */
+final class RestoredStripes {
+  /** Further stripes are found by the next listing. */
+  private static final int STRIPES_MAX = 200_000;
+
+  private static final int VISITS_PER_TICK = 200;
+  private static final int TASKS_MAX = 16;
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final TierContext context;
+  private final Map<ChunkId, Map<ImageId, Found>> byChunk = new HashMap<>();
+  private final Deque<Found> toVisit = new ArrayDeque<>();
+  private final Map<ChunkId, Replica> recalled = new HashMap<>();
+  private final Set<ChunkId> busy = new HashSet<>();
+
+  /** The listed fragments of one stripe. */
+  private static final class Found {
+    private final Fragment sample;
+    private final Map<Integer, StoredFragment> fragments = new HashMap<>();
+    private boolean unreadable;
+    private long dueNanos;
+
+    Found(Fragment sample, long nowNanos) {
+      this.sample = sample;
+      this.dueNanos = nowNanos;
+    }
+
+    ChunkId chunk() {
+      return sample.image().chunk();
+    }
+
+    boolean hasEnough() {
+      return fragments.size() >= sample.code().data();
+    }
+  }
+
+  RestoredStripes(TierContext context) {
+    this.context = context;
+  }
+
+  /** Records a complete fragment that has no row. */
+  void add(Fragment fragment, StoredFragment stored) {
+    Found stripe = byChunk.getOrDefault(fragment.image().chunk(), Map.of()).get(fragment.image());
+    if (stripe == null) {
+      if (toVisit.size() >= STRIPES_MAX) {
+        return;
+      }
+      stripe = new Found(fragment, context.nanos());
+      byChunk
+          .computeIfAbsent(stripe.chunk(), chunk -> new HashMap<>())
+          .put(fragment.image(), stripe);
+      toVisit.add(stripe);
+    }
+    if (!stored.equals(stripe.fragments.put(fragment.index(), stored))) {
+      stripe.unreadable = false;
+      stripe.dueNanos = context.nanos();
+    }
+  }
+
+  /** Whether a restored open chunk has a stripe from which it can be recalled. */
+  boolean mayHold(ChunkId chunk) {
+    return byChunk.getOrDefault(chunk, Map.of()).values().stream()
+        .anyMatch(each -> each.hasEnough() && !each.unreadable);
+  }
+
+  /** Returns the replica that was made from the stripe of a restored open chunk, or null. */
+  @Nullable Replica recalled(ChunkId chunk) {
+    return recalled.get(chunk);
+  }
+
+  void tick() {
+    for (int left = Math.min(VISITS_PER_TICK, toVisit.size()); left > 0; left--) {
+      Found stripe = toVisit.remove();
+      if (busy.size() >= TASKS_MAX
+          || busy.contains(stripe.chunk())
+          || context.nanos() - stripe.dueNanos < 0
+          || visit(stripe)) {
+        toVisit.add(stripe);
+      } else {
+        byChunk.computeIfPresent(
+            stripe.chunk(),
+            (chunk, stripes) -> {
+              stripes.remove(stripe.sample.image());
+              return stripes.isEmpty() ? null : stripes;
+            });
+      }
+    }
+  }
+
+  /** Starts the next step, and returns false if the stripe is adopted or will never be needed. */
+  private boolean visit(Found stripe) {
+    ChunkRow chunk = context.read(rows -> new ChunkIndex(rows).row(stripe.chunk()));
+    if (chunk == null || context.read(rows -> isSettled(rows, stripe, chunk))) {
+      return false;
+    }
+    stripe.dueNanos = context.nanos() + RETRY_NANOS;
+    boolean wanted =
+        chunk.isOpen()
+            ? !recalled.containsKey(chunk.id())
+            : context.read(
+                rows ->
+                    Counters.level(rows).includes(FeatureLevel.V6)
+                        && !new TierIndex(rows).hasIntactImage(chunk.id()));
+    List<ServerRow> live = wanted && stripe.hasEnough() ? context.liveServers() : List.of();
+    if (live.isEmpty()) {
+      return true;
+    }
+    busy.add(chunk.id());
+    ServerRow server = live.get(0);
+    ImageLocation image = context.read(rows -> locate(new Registry(rows), stripe));
+    if (chunk.isOpen()) {
+      context.call(
+          server,
+          new ChunkRequest.RecallImage(image),
+          reply -> {
+            if (reply instanceof ChunkReply.Done) {
+              recalled.put(chunk.id(), new Replica(server.store(), server.generation()));
+            }
+            end(stripe, reply);
+          });
+    } else if (image.fragments().stream().noneMatch(each -> each.replicas().isEmpty())
+        && context.read(rows -> new TierIndex(rows).image(chunk.id())) == null) {
+      // It needs no check, because it replaces nothing, and every read is checked.
+      adopt(image);
+    } else {
+      context.call(
+          server,
+          new ChunkRequest.RecoverStripe(image),
+          reply -> {
+            if (reply instanceof ChunkReply.Stripe complete) {
+              adopt(complete.image());
+            } else {
+              end(stripe, reply);
+            }
+          });
+    }
+    return true;
+  }
+
+  private static boolean isSettled(RowSource rows, Found stripe, ChunkRow chunk) {
+    ChunkRow.Decision decision = chunk.decision();
+    TierIndex tiers = new TierIndex(rows);
+    ImageRow image = tiers.image(chunk.id());
+    boolean superseded = image != null && !tiers.isRestored(image);
+    return superseded
+        || stripe.fragments.isEmpty()
+        || new ChunkIndex(rows).row(stripe.sample.id()) != null
+        || (decision != null && !decision.at().equals(stripe.sample.sealedAt()));
+  }
+
+  /**
+   * A fragment on a store that is being emptied counts as missing, because no row may name such a
+   * store anew.
+   */
+  private static ImageLocation locate(Registry registry, Found stripe) {
+    Fragment sample = stripe.sample;
+    List<FragmentLocation> fragments = new ArrayList<>();
+    for (int index = 0; index < sample.code().fragments(); index++) {
+      StoredFragment stored =
+          stripe.fragments.getOrDefault(index, new StoredFragment(Position.ZERO, null));
+      fragments.add(
+          new FragmentLocation(
+              stored.at(),
+              Stream.ofNullable(stored.replica())
+                  .filter(each -> !registry.isRetiring(each.store()))
+                  .map(registry::locate)
+                  .toList()));
+    }
+    return new ImageLocation(
+        Tier.of(sample.code(), Tier.MIN_CHUNK_BYTES_DEFAULT),
+        sample.image(),
+        sample.sealedAt(),
+        sample.imageBytes(),
+        fragments);
+  }
+
+  private void adopt(ImageLocation image) {
+    context.propose(
+        List.of(ImageStep.ofStripe(Kind.ADOPT, image)),
+        applied -> {
+          busy.remove(image.id().chunk());
+          Found stripe = byChunk.getOrDefault(image.id().chunk(), Map.of()).get(image.id());
+          if (applied && stripe != null) {
+            // The stripe may be deleted again before its next visit.
+            stripe.fragments.clear();
+          }
+        });
+  }
+
+  private void end(Found stripe, ChunkReply reply) {
+    busy.remove(stripe.chunk());
+    if (TierContext.isRefused(reply, Code.CORRUPT)) {
+      stripe.unreadable = true;
+      stripe.dueNanos = context.nanos() + RECHECK_NANOS;
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.oncefs.master.leader.tier;
+
+import io.oncefs.common.Position;
+import io.oncefs.master.model.ImageStep;
+import io.oncefs.master.model.ImageStep.Kind;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.FragmentLocation;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.Tier;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Codes one chunk: it chooses a chunkserver for each fragment, has a replica write the stripe, and
+ * has another server check it. Only then are the replicas released.
+ */
+final class StripeEncoding {
+  private final TierContext context;
+  private final Tier tier;
+  private final ServerRow source;
+  private final Consumer<ChunkReply> onSourceFailed;
+  private final Runnable done;
+
+  /**
+   * @param source a live holder of a valid replica
+   * @param onSourceFailed ends the attempt instead of {@code done}, with the source's refusal
+   */
+  StripeEncoding(
+      TierContext context,
+      Tier tier,
+      ServerRow source,
+      Consumer<ChunkReply> onSourceFailed,
+      Runnable done) {
+    this.context = context;
+    this.tier = tier;
+    this.source = source;
+    this.onSourceFailed = onSourceFailed;
+    this.done = done;
+  }
+
+  /**
+   * Chooses stores on different chunkservers, spread evenly over their racks. Returns fewer than
+   * the code needs if there are no more.
+   */
+  static List<ServerRow> place(TierContext context, ErasureCode code, long chunkBytes) {
+    List<ServerRow> candidates = new ArrayList<>(context.liveServers());
+    candidates.removeIf(each -> !context.acceptsReplica(each, chunkBytes / code.data()));
+    Map<String, Integer> inRack = new HashMap<>();
+    List<ServerRow> chosen = new ArrayList<>();
+    while (chosen.size() < code.fragments() && !candidates.isEmpty()) {
+      ServerRow next =
+          Collections.min(
+              candidates, Comparator.comparing(each -> inRack.getOrDefault(each.rack(), 0)));
+      chosen.add(next);
+      inRack.merge(next.rack(), 1, Integer::sum);
+      candidates.removeIf(each -> each.chunkserver().equals(next.chunkserver()));
+    }
+    return chosen;
+  }
+
+  /** Writes the stripe with this id to these stores. */
+  void start(ImageId id, Position sealedAt, List<ServerRow> targets) {
+    List<FragmentLocation> fragments =
+        targets.stream()
+            .map(
+                each ->
+                    new FragmentLocation(
+                        Position.ZERO,
+                        List.of(
+                            new ReplicaLocation(each.store(), each.generation(), each.address()))))
+            .toList();
+    ImageLocation plan = new ImageLocation(tier, id, sealedAt, 0, fragments);
+    context.call(
+        source,
+        new ChunkRequest.EncodeImage(plan),
+        reply -> {
+          if (reply instanceof ChunkReply.Stripe written) {
+            verify(
+                written.image(),
+                targets.stream()
+                    .filter(each -> !each.chunkserver().equals(source.chunkserver()))
+                    .findFirst()
+                    .orElse(source));
+          } else {
+            if (reply instanceof ChunkReply.Refused refused
+                && refused.code() == ChunkReply.Refused.Code.UNAVAILABLE) {
+              context.health(tier.name()).recordUpload(source, reply, context.nanos());
+            }
+            abandon(plan, () -> onSourceFailed.accept(reply));
+          }
+        });
+  }
+
+  private void verify(ImageLocation image, ServerRow verifier) {
+    context.call(
+        verifier,
+        new ChunkRequest.VerifyStripe(image),
+        reply -> {
+          context.health(tier.name()).recordUpload(verifier, reply, context.nanos());
+          if (reply instanceof ChunkReply.Done) {
+            release(image);
+            return;
+          }
+          if (TierContext.isRefused(reply, ChunkReply.Refused.Code.CORRUPT)) {
+            context.suspectReplica(source.store(), image.id().chunk());
+          }
+          abandon(image, done);
+        });
+  }
+
+  private void release(ImageLocation image) {
+    context.propose(
+        List.of(ImageStep.ofStripe(Kind.RELEASE, image)),
+        applied -> {
+          if (applied) {
+            done.run();
+          } else {
+            abandon(image, done);
+          }
+        });
+  }
+
+  /** Has no effect if the stripe has become the chunk's image after all. */
+  private void abandon(ImageLocation image, Runnable then) {
+    context.propose(List.of(ImageStep.ofStripe(Kind.CANCEL, image)), applied -> then.run());
+  }
+}

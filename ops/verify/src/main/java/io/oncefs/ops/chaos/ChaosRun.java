@@ -1,6 +1,7 @@
 package io.oncefs.ops.chaos;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.StoragePolicy;
 import io.oncefs.ops.chaos.fault.ChaosFault;
 import io.oncefs.ops.chaos.fault.FaultContext;
 import io.oncefs.ops.chaos.load.History;
@@ -11,8 +12,12 @@ import io.oncefs.ops.chaos.testbed.Requirement;
 import io.oncefs.ops.chaos.testbed.Testbed;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TimedOut;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.ops.testcluster.ProcessCluster;
+import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
@@ -36,7 +41,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a cluster under load, injects one fault after another, and finally checks all data. */
 public final class ChaosRun {
-  private static final List<String> FILES = List.of("/chaos/one", "/chaos/two");
+  private static final String CODED_FILE = "/chaos/two";
+  private static final List<String> FILES = List.of("/chaos/one", CODED_FILE);
+  private static final ErasureCode CODE = new ErasureCode(3, 2);
   private static final Duration QUIET = Duration.ofMillis(1_500);
   private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(60);
   private static final Duration END_LIMIT = Duration.ofSeconds(60);
@@ -75,6 +82,7 @@ public final class ChaosRun {
     try (ProcessCluster cluster = ProcessCluster.start(plan.work(), testbed);
         History history = new History(plan.report().resolve("history.jsonl"))) {
       Load load = new Load(cluster.masters(), clock, history, waits, FILES, plan.appendInterval());
+      codeEveryChunk(cluster);
       load.start();
       load.awaitProgress(PROGRESS_LIMIT);
       progress.accept("started after " + sinceStart().toSeconds() + " s");
@@ -83,6 +91,18 @@ public final class ChaosRun {
       load.stop(recovered ? END_LIMIT : END_LIMIT_AFTER_A_FAILURE);
       return checkWithin(
           recovered ? plan.checkTimeout() : CHECK_LIMIT_AFTER_A_FAILURE, cluster, history);
+    }
+  }
+
+  /** Has the chunks of one file coded as soon as they are sealed, however small they are. */
+  private static void codeEveryChunk(ProcessCluster cluster)
+      throws IOException, InterruptedException {
+    try (ChunkInspector masters = ChunkInspector.connect(cluster.masterAddresses());
+        OnceFs fs = OnceFs.connect(cluster.masters())) {
+      masters.changeTier(request -> new TierChange.SetTier(request, Tier.of(CODE, 1)));
+      fs.setStoragePolicy(CODED_FILE, new StoragePolicy(CODE.name(), Duration.ZERO));
+    } catch (ChunkInspector.Failed failed) {
+      throw new IOException(failed.getMessage(), failed);
     }
   }
 
@@ -230,6 +250,7 @@ public final class ChaosRun {
         }
       }
       anomalies.addAll(audit.anomalies());
+      progress.accept(audit.coded() + " chunks of " + CODED_FILE + " are erasure coded");
       return new ChaosResult(
           episodes,
           skipped,

@@ -43,6 +43,7 @@ final class ReplicaAudit implements AutoCloseable {
   private long chunks;
   private long incomplete;
   private long lost;
+  private long coded;
 
   /**
    * @param leader the host:port of the leading master
@@ -60,6 +61,11 @@ final class ReplicaAudit implements AutoCloseable {
 
   long chunks() {
     return chunks;
+  }
+
+  /** Returns the number of chunks that have a stripe instead of replicas. */
+  long coded() {
+    return coded;
   }
 
   long incomplete() {
@@ -121,6 +127,10 @@ final class ReplicaAudit implements AutoCloseable {
   }
 
   private void compare(String path, ChunkInfo chunk) throws InterruptedException {
+    if (!chunk.tier().isEmpty()) {
+      coded++;
+      return;
+    }
     chunks++;
     List<ReplicaLocation> replicas = chunk.description().replicas();
     if (replicas.size() < REPLICATION) {

@@ -39,13 +39,13 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description =
         "Injects faults into a cluster of processes. Start it with ops/chaos/run. Clients use 3"
-            + " masters and 4 chunkservers continuously while one fault follows another, and every"
+            + " masters and 5 chunkservers continuously while one fault follows another, and every"
             + " result is checked. Exits with 0 only if no data was lost, duplicated, reordered or"
             + " changed, no client got an error, and the cluster recovered. Exits with 5 if no"
             + " fault could be injected.")
 public final class ChaosCommand implements Callable<Integer> {
   private static final int MASTERS = 3;
-  private static final int CHUNKSERVERS = 4;
+  private static final int CHUNKSERVERS = 5;
 
   @Mixin private OutputOptions options = new OutputOptions();
 

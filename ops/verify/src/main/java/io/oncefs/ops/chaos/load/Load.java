@@ -16,6 +16,10 @@ import java.util.List;
 public final class Load {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final long CHUNK_BYTES = 4 << 20;
+
+  /** The files without large records fill such a chunk every few seconds. */
+  private static final long SMALL_CHUNK_BYTES = 256 << 10;
+
   private static final int SIZE = 512;
   private static final Duration SINGLE_INTERVAL = Duration.ofMillis(60);
 
@@ -49,7 +53,9 @@ public final class Load {
     this.files = List.copyOf(files);
     try (OnceFs fs = context.connect()) {
       for (String each : files) {
-        fs.create(each, new FileSettings(0, 0, CHUNK_BYTES));
+        fs.create(
+            each,
+            new FileSettings(0, 0, each.equals(files.get(0)) ? CHUNK_BYTES : SMALL_CHUNK_BYTES));
       }
       for (String each : BankTeller.FILES) {
         fs.create(each);

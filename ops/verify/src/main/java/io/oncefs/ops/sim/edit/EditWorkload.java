@@ -108,6 +108,11 @@ public class EditWorkload extends ActorWorkload {
           }
         });
     runFinalChecks();
+    checkUsage(client);
+  }
+
+  /** Compares the usage of the directory that has a quota with the model. */
+  protected void checkUsage(SimClient client) {
     Usage usage =
         run.await(
                 client

@@ -243,6 +243,17 @@ public class TierWorkload extends EditWorkload {
     }
   }
 
+  /**
+   * After the backup, the model does not see the empty tails that the masters open, which count
+   * towards a quota.
+   */
+  @Override
+  protected void checkUsage(SimClient client) {
+    if (lateFile == null) {
+      super.checkUsage(client);
+    }
+  }
+
   @Override
   public void deleteAll(SimClient client) {
     super.deleteAll(client);

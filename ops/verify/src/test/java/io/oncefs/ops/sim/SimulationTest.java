@@ -100,6 +100,12 @@ class SimulationTest {
   }
 
   @Test
+  void aDeletedChunkLeavesNoObjectFromBeforeARestore() {
+    SimulationPlan plan = new SimulationPlan(Workload.TIERS, FaultMix.MASTERS, 10);
+    assertEquals(List.of(), new Simulation(3171, plan).run().anomalies());
+  }
+
+  @Test
   void differentSeedsGiveDifferentRuns() {
     SimulationPlan plan = SimulationPlan.ofSeed(1, null, null, OPERATIONS);
     assertTrue(new Simulation(1, plan).run().trace() != new Simulation(2, plan).run().trace());

@@ -19,6 +19,7 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.Tier;
 import java.util.Objects;
@@ -47,6 +48,7 @@ public final class ChunkImages {
   private final Table<ChunkId, ImageRow> images;
   private final Table<ChunkId, ImageRow> uploads;
   private final Table<ObjectKey, Present> garbage;
+  private final Table<ChunkId, Present> freed;
   private final TierIndex index;
   private final ChunkIndex chunkIndex;
   private final StripeRows stripes;
@@ -59,6 +61,7 @@ public final class ChunkImages {
     this.images = tables.table(TierTables.IMAGES);
     this.uploads = tables.table(TierTables.UPLOADS);
     this.garbage = tables.table(TierTables.GARBAGE);
+    this.freed = tables.table(TierTables.FREED);
     this.index = new TierIndex(tables::table);
     this.chunkIndex = new ChunkIndex(tables::table);
     this.stripes = new StripeRows(tables, chunks, replicaCommands);
@@ -229,6 +232,9 @@ public final class ChunkImages {
     if (index.hasTiers()) {
       abandonUpload(chunk);
       discard(chunk, setImage(chunk, null));
+      if (chunkIndex.isSpared(chunk) && counters.supports(FeatureLevel.V6)) {
+        freed.put(chunk, Present.HERE);
+      }
     }
   }
 

@@ -126,7 +126,8 @@ public final class TierIndex {
     } else if (chunk == null) {
       boolean ofLostMasters =
           number >= Counters.read(source, Counter.SPARED_FROM)
-              && number < Counters.read(source, Counter.SPARED_TO);
+              && number < Counters.read(source, Counter.SPARED_TO)
+              && source.rows(TierTables.FREED).get(id.chunk()) == null;
       return ofLostMasters && isRestored(id.attempt()) ? Fate.KEEP : Fate.DELETE;
     }
     ImageRow image = image(id.chunk());

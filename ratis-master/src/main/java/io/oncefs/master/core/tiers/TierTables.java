@@ -40,6 +40,13 @@ public final class TierTables {
               ObjectKey::id),
           Keys.PRESENT);
 
+  /**
+   * Freed chunks whose ids are in the range that lost masters may have used. Without this row, the
+   * objects of such a chunk would be kept as those of an unknown one.
+   */
+  public static final TableSpec<ChunkId, Present> FREED =
+      new TableSpec<>("freed-spared-chunks", Keys.CHUNK, Keys.PRESENT);
+
   private TierTables() {}
 
   /** Identifies an object in a tier. */

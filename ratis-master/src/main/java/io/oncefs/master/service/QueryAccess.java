@@ -152,8 +152,11 @@ final class QueryAccess {
 
   private void uses(ChunkId chunk, int bits) {
     FileId file = fileOf(chunk);
-    if (file != null && !check.user().superuser()) {
-      check.require(check.reach(file) != null, "may not use " + chunk).accessAny(file, bits);
+    if (new ChunkIndex(rows).row(chunk) != null && !check.user().superuser()) {
+      check.require(file != null && check.reach(file) != null, "may not use " + chunk);
+      if (file != null) {
+        check.accessAny(file, bits);
+      }
     }
   }
 

@@ -15,9 +15,11 @@ import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.wire.client.GrpcMasterCalls;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -57,10 +59,16 @@ class SecureStripeTest {
     ChunkId chunk = CLUSTER.tail(credentials(CLUSTER.adminDirectory()), FILE).chunk().chunk();
     ImageLocation stripe =
         ((MasterReply.Image) CLUSTER.ask(admin, new MasterRequest.LocateImage(chunk))).location();
-    Object refusal = CLUSTER.ask(bob, new MasterRequest.DescribeChunk(stripe.fragment(0).id()));
-    assertEquals(
-        MasterReply.Failed.Code.PERMISSION_DENIED,
-        assertInstanceOf(MasterReply.Failed.class, refusal).code());
+    ChunkId fragment = stripe.fragment(0).id();
+    for (MasterRequest each :
+        List.of(
+            new MasterRequest.DescribeChunk(fragment),
+            new MasterRequest.SealChunk(fragment, SealReason.REQUESTED, null, false))) {
+      Object refusal = CLUSTER.ask(bob, each);
+      assertEquals(
+          MasterReply.Failed.Code.PERMISSION_DENIED,
+          assertInstanceOf(MasterReply.Failed.class, refusal).code());
+    }
 
     CLUSTER.servers.killLastChunkserver();
     CLUSTER.servers.killLastChunkserver();

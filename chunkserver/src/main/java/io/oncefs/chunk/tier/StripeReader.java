@@ -154,15 +154,16 @@ final class StripeReader implements ImageReader.Source {
    * temporary failure.
    */
   private IOException failure(Map<Integer, FragmentReads.Result> failures, int tolerated) {
+    Map.Entry<Integer, FragmentReads.Result> first = failures.entrySet().iterator().next();
     String problem =
         "lacks "
             + failures.size()
             + " of its "
             + code.fragments()
-            + " fragments: "
-            + failures.entrySet().stream()
-                .map(each -> "fragment " + each.getKey() + " " + each.getValue().problem())
-                .collect(Collectors.joining("; "));
+            + " fragments; for example, fragment "
+            + first.getKey()
+            + " "
+            + first.getValue().problem();
     return failures.values().stream().filter(FragmentReads.Result::lost).count() > tolerated
         ? new ImageDamaged(image, problem)
         : new IOException("the stripe of " + image.id().chunk() + " " + problem);

@@ -308,6 +308,7 @@ public final class SuspectReplicas {
         suspect.store(),
         stripe.chunk());
     if (others == Verdict.BAD) {
+      unrepairable.add(suspect.chunk());
       onStripeDamaged.accept(stripe.chunk());
     }
     postpone(suspect);

@@ -131,7 +131,7 @@ public final class Leader implements SealContext {
             clock,
             maintenance.censusMillis(),
             this::suspectReplica,
-            (holder, replica) -> tiering().onRestoredFragment(holder, replica));
+            (fragment, stored, chunk) -> tiering().onRestoredFragment(fragment, stored, chunk));
     this.repairs =
         new ReplicationMonitor(
             maintenance,

@@ -111,7 +111,15 @@ public final class MasterNode implements MasterService, AutoCloseable {
             metrics);
     this.levels =
         new FeatureLevelGate(
-            new ServerLevels(settings, log, peers, loop, views, liveness, clock),
+            new ServerLevels(
+                settings,
+                log,
+                peers,
+                loop,
+                views,
+                liveness,
+                clock,
+                () -> leader.tiering().hasRestoredStripes()),
             views,
             proposer,
             replies);

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class ServerLevels {
   private final TableViews views;
   private final Liveness liveness;
   private final Clock clock;
+  private final BooleanSupplier hasRestoredStripes;
 
   /**
    * The names of the servers that are in the way.
@@ -49,6 +51,10 @@ final class ServerLevels {
     }
   }
 
+  /**
+   * @param hasRestoredStripes whether the chunkservers hold stripes that restored masters have yet
+   *     to adopt
+   */
   ServerLevels(
       NodeSettings settings,
       CommandLog log,
@@ -56,7 +62,8 @@ final class ServerLevels {
       EventLoop loop,
       TableViews views,
       Liveness liveness,
-      Clock clock) {
+      Clock clock,
+      BooleanSupplier hasRestoredStripes) {
     this.settings = settings;
     this.log = log;
     this.peers = peers;
@@ -64,6 +71,7 @@ final class ServerLevels {
     this.views = views;
     this.liveness = liveness;
     this.clock = clock;
+    this.hasRestoredStripes = hasRestoredStripes;
   }
 
   /**
@@ -146,6 +154,9 @@ final class ServerLevels {
 
   private void checkChunkservers(FeatureLevel level, Obstacles found) {
     ServerList registered = views.read(views::serverList);
+    // Stripes prove that the cluster was at level 6 before the restore. Waiting for a lost server
+    // would keep them unreadable.
+    boolean reachedBefore = FeatureLevel.V6.includes(level) && hasRestoredStripes.getAsBoolean();
     for (ServerRow each : registered.servers()) {
       if (registered.adminState(each.store()).state() == AdminState.LEFT) {
         continue;
@@ -155,7 +166,9 @@ final class ServerLevels {
       if (report == null
           || !report.generation().equals(each.generation())
           || !liveness.isFresh(each.store(), clock.nanos())) {
-        found.silent().add(name);
+        if (!reachedBefore) {
+          found.silent().add(name);
+        }
       } else if (report.supportedLevel() < level.number()) {
         found.outdated().add(name);
       }

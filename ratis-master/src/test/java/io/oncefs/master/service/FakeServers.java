@@ -8,6 +8,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.ChunkCalls;
@@ -38,6 +39,7 @@ public final class FakeServers implements ChunkCalls {
   private long verifyNanos;
   private final Map<StoreId, TreeMap<ChunkId, Long>> held = new HashMap<>();
   private final Set<ChunkId> open = new HashSet<>();
+  private final Map<ChunkId, Fragment> fragments = new HashMap<>();
   private final List<Received> received = new ArrayList<>();
 
   public record Received(StoreId store, ChunkRequest request) {}
@@ -138,6 +140,12 @@ public final class FakeServers implements ChunkCalls {
     held.computeIfAbsent(store, each -> new TreeMap<>()).put(chunk, lsn);
   }
 
+  /** Adds a fragment to the store's replica list. */
+  void hold(StoreId store, Fragment fragment) {
+    hold(store, fragment.id(), 2);
+    fragments.put(fragment.id(), fragment);
+  }
+
   /** Adds an open replica to the store's replica list. */
   public void holdOpen(StoreId store, ChunkId chunk, long lsn) {
     hold(store, chunk, lsn);
@@ -159,7 +167,9 @@ public final class FakeServers implements ChunkCalls {
         .tailMap(list.chunk())
         .forEach(
             (chunk, lsn) ->
-                found.add(new ChunkReply.ReplicaSummary(chunk, state(chunk), at(lsn), true)));
+                found.add(
+                    new ChunkReply.ReplicaSummary(
+                        chunk, state(chunk), at(lsn), true, fragments.get(chunk))));
     return held.containsKey(store)
         ? new ChunkReply.Replicas(
             found.stream().limit(list.max()).toList(), found.size() <= list.max())

@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
+import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileProperties.Saved;
+import io.oncefs.protocol.Fragment;
+import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
@@ -16,6 +20,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FeatureLevelGateTest {
@@ -96,6 +101,34 @@ class FeatureLevelGateTest {
     assertEquals(FeatureLevel.LATEST, level());
     assertRefused(
         Code.UPGRADE_REQUIRED, "feature level " + FeatureLevel.LATEST.number(), oldRegistration(3));
+  }
+
+  @Test
+  void aLostChunkserverDoesNotDelayTheRaiseThatRestoredStripesNeed() {
+    startWithOldThirdMaster(FeatureLevel.V3);
+    cluster.levels.clear();
+    IntStream.rangeClosed(1, 5).forEach(each -> cluster.startServer(each, 1));
+    ChunkId chunk = cluster.tailAt("/coded", 7).description().chunk();
+    cluster.servers.kill(MasterCluster.store(5));
+    cluster.members.forEach(FakeQuorum.Member::restore);
+    cluster.restart(cluster.leader());
+    cluster.advance(15_000);
+    assertRefused(Code.UPGRADE_REQUIRED, "start or remove chunkserver server5:9650", RAISE);
+
+    for (int index = 0; index < 4; index++) {
+      cluster.servers.hold(
+          MasterCluster.store(index + 1),
+          new Fragment(
+              new ImageId(chunk, chunk.value() + 10),
+              FakeServers.at(7),
+              900,
+              new ErasureCode(3, 2),
+              index));
+    }
+    cluster.advance(3_000);
+
+    cluster.ask(1, RAISE, MasterReply.Noted.class);
+    assertEquals(FeatureLevel.LATEST, level());
   }
 
   @Test

@@ -106,6 +106,12 @@ class SimulationTest {
   }
 
   @Test
+  void aRestoredTailWaitsForAStripeThatWasReadBadlyOnce() {
+    SimulationPlan plan = new SimulationPlan(Workload.CODES, FaultMix.DAMAGE, 10);
+    assertEquals(List.of(), new Simulation(67, plan).run().anomalies());
+  }
+
+  @Test
   void differentSeedsGiveDifferentRuns() {
     SimulationPlan plan = SimulationPlan.ofSeed(1, null, null, OPERATIONS);
     assertTrue(new Simulation(1, plan).run().trace() != new Simulation(2, plan).run().trace());

@@ -18,6 +18,7 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.StoredFragment;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.seal.SearchResult;
 import io.oncefs.protocol.ChunkReply;
@@ -79,16 +80,19 @@ public final class ChunkReportReconciler {
   private final Clock clock;
   private final long periodNanos;
   private final BiConsumer<StoreId, ChunkId> reportSuspect;
-  private final BiConsumer<Replica, ReplicaSummary> onRestoredFragment;
+  private final RestoredFragments restoredFragments;
   private final Map<StoreId, Listing> listings = new HashMap<>();
 
   private final LostTailFencer lostTails;
   private final PostRestoreReplicas restoredReplicas = new PostRestoreReplicas();
   private long lastSequence;
 
-  /**
-   * @param onRestoredFragment called for each complete fragment that only the lost masters knew of
-   */
+  /** Receives the complete fragments that only the masters before a restore knew of. */
+  public interface RestoredFragments {
+    /** Returns false if the fragment must be listed again later. */
+    boolean add(Fragment fragment, StoredFragment stored, ChunkRow chunk);
+  }
+
   public ChunkReportReconciler(
       Proposer proposer,
       TableViews views,
@@ -98,7 +102,7 @@ public final class ChunkReportReconciler {
       Clock clock,
       long periodMillis,
       BiConsumer<StoreId, ChunkId> reportSuspect,
-      BiConsumer<Replica, ReplicaSummary> onRestoredFragment) {
+      RestoredFragments restoredFragments) {
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
@@ -107,7 +111,7 @@ public final class ChunkReportReconciler {
     this.clock = clock;
     this.periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMillis);
     this.reportSuspect = reportSuspect;
-    this.onRestoredFragment = onRestoredFragment;
+    this.restoredFragments = restoredFragments;
     this.lostTails = new LostTailFencer(calls, loop);
   }
 
@@ -339,11 +343,14 @@ public final class ChunkReportReconciler {
           && each.described()
           && isOrphan(rows, index, store, each)) {
         Fragment fragment = index.row(each.chunk()) == null ? each.fragment() : null;
+        ChunkRow coded = fragment == null ? null : index.row(fragment.image().chunk());
         if (fragment != null
+            && coded != null
             && index.isSpared(each.chunk())
-            && each.state() == ReplicaState.SEALED
-            && index.row(fragment.image().chunk()) != null) {
-          onRestoredFragment.accept(new Replica(store, listing.generation), each);
+            && each.state() == ReplicaState.SEALED) {
+          StoredFragment stored =
+              new StoredFragment(each.prepared(), new Replica(store, listing.generation));
+          listing.unsettled |= !restoredFragments.add(fragment, stored, coded);
         } else if (isAdoptable(index, each)) {
           adoptable.add(new CopyPlan(each.chunk(), new Candidate(store, listing.generation)));
         } else if (fragment == null || !new TierIndex(rows).isBeingWritten(fragment)) {

@@ -60,7 +60,7 @@ final class RestoredStripes {
   private static final class Found {
     private final Fragment sample;
     private final Map<Integer, StoredFragment> fragments = new HashMap<>();
-    private boolean unreadable;
+
     private long dueNanos;
 
     Found(Fragment sample, long nowNanos) {
@@ -81,29 +81,37 @@ final class RestoredStripes {
     this.context = context;
   }
 
-  /** Records a complete fragment that has no row. */
-  void add(Fragment fragment, StoredFragment stored) {
+  /**
+   * Records a complete fragment that has no row, and returns false if there is no room for it.
+   * There always is for that of an open chunk, which would otherwise be sealed without its bytes.
+   */
+  boolean add(Fragment fragment, StoredFragment stored, ChunkRow chunk) {
     Found stripe = byChunk.getOrDefault(fragment.image().chunk(), Map.of()).get(fragment.image());
     if (stripe == null) {
-      if (toVisit.size() >= STRIPES_MAX) {
-        return;
+      if (toVisit.size() >= STRIPES_MAX && !chunk.isOpen()) {
+        return false;
       }
       stripe = new Found(fragment, context.nanos());
-      byChunk
-          .computeIfAbsent(stripe.chunk(), chunk -> new HashMap<>())
-          .put(fragment.image(), stripe);
+      byChunk.computeIfAbsent(stripe.chunk(), id -> new HashMap<>()).put(fragment.image(), stripe);
       toVisit.add(stripe);
     }
     if (!stored.equals(stripe.fragments.put(fragment.index(), stored))) {
-      stripe.unreadable = false;
+
       stripe.dueNanos = context.nanos();
     }
+    return true;
   }
 
-  /** Whether a restored open chunk has a stripe from which it can be recalled. */
+  boolean isEmpty() {
+    return toVisit.isEmpty();
+  }
+
+  /**
+   * Whether a restored open chunk has a stripe. One that has failed a check counts too, because it
+   * may be the only copy.
+   */
   boolean mayHold(ChunkId chunk) {
-    return byChunk.getOrDefault(chunk, Map.of()).values().stream()
-        .anyMatch(each -> each.hasEnough() && !each.unreadable);
+    return byChunk.getOrDefault(chunk, Map.of()).values().stream().anyMatch(Found::hasEnough);
   }
 
   /** Returns the replica that was made from the stripe of a restored open chunk, or null. */
@@ -159,7 +167,7 @@ final class RestoredStripes {
             if (reply instanceof ChunkReply.Done) {
               recalled.put(chunk.id(), new Replica(server.store(), server.generation()));
             }
-            end(stripe, reply);
+            busy.remove(chunk.id());
           });
     } else if (image.fragments().stream().noneMatch(each -> each.replicas().isEmpty())
         && context.read(rows -> new TierIndex(rows).image(chunk.id())) == null) {
@@ -233,7 +241,7 @@ final class RestoredStripes {
   private void end(Found stripe, ChunkReply reply) {
     busy.remove(stripe.chunk());
     if (TierContext.isRefused(reply, Code.CORRUPT)) {
-      stripe.unreadable = true;
+
       stripe.dueNanos = context.nanos() + RECHECK_NANOS;
     }
   }

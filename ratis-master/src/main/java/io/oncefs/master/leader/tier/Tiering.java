@@ -8,6 +8,7 @@ import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.Counts;
 import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.model.StoredFragment;
@@ -17,6 +18,7 @@ import io.oncefs.master.seal.SearchResult;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -29,7 +31,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -135,10 +136,17 @@ public final class Tiering {
     }
   }
 
-  /** Handles a listed fragment that only the masters before a restore knew of. */
-  public void onRestoredFragment(Replica holder, ChunkReply.ReplicaSummary replica) {
-    restoredStripes.add(
-        Objects.requireNonNull(replica.fragment()), new StoredFragment(replica.prepared(), holder));
+  /**
+   * Handles a listed fragment that only the masters before a restore knew of. Returns false if it
+   * must be listed again later.
+   */
+  public boolean onRestoredFragment(Fragment fragment, StoredFragment stored, ChunkRow chunk) {
+    return restoredStripes.add(fragment, stored, chunk);
+  }
+
+  /** Whether stripes from before a metadata restore wait to be adopted. */
+  public boolean hasRestoredStripes() {
+    return !restoredStripes.isEmpty();
   }
 
   /** Adds what the tiers have to the search for the replicas of a restored open chunk. */

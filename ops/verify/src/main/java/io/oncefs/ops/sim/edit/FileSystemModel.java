@@ -446,6 +446,8 @@ final class FileSystemModel {
                       && !meets(replace.path(), replace.condition()));
           case INVALID ->
               file == null
+                  // A code is refused while too few chunkservers are in service.
+                  || change instanceof FileChange.SetPolicy
                   || (change instanceof Truncate truncate
                       && (truncate.length() < file.firstOffset
                           || (!file.hasOpenTail() && truncate.length() > file.bytes.length)))

@@ -200,8 +200,8 @@ final class RestoredStripes {
   }
 
   /**
-   * A fragment on a store that is being emptied counts as missing, because no row may name such a
-   * store anew.
+   * A fragment on a decommissioning store counts as missing, because such a store may not be given
+   * new replicas.
    */
   private static ImageLocation locate(Registry registry, Found stripe) {
     Fragment sample = stripe.sample;

@@ -131,17 +131,28 @@ final class DiskFaultInjector {
     return true;
   }
 
-  /** Whether enough intact fragments remain without those that a fault takes. */
+  /**
+   * Whether enough intact fragments remain without those that a fault takes. A moving fragment is
+   * not intact if either of its replicas is corrupt, because the masters may remove the other.
+   */
   private boolean survives(Stripe stripe, BiPredicate<ChunkId, SimServer> taken) {
     return stripe.count(
             (fragment, store) ->
+                !hasCorruptReplica(stripe, fragment)
+                    && cluster.servers.stream()
+                        .anyMatch(each -> each.id().equals(store) && !taken.test(fragment, each)))
+        >= stripe.code().data();
+  }
+
+  private boolean hasCorruptReplica(Stripe stripe, ChunkId fragment) {
+    return stripe.fragments().stream()
+        .filter(row -> row.id().equals(fragment))
+        .anyMatch(
+            row ->
                 cluster.servers.stream()
                     .anyMatch(
                         each ->
-                            each.id().equals(store)
-                                && !taken.test(fragment, each)
-                                && !each.corruptReplicas().contains(fragment)))
-        >= stripe.code().data();
+                            row.isValid(each.id()) && each.corruptReplicas().contains(fragment)));
   }
 
   private List<Stripe> stripes() {

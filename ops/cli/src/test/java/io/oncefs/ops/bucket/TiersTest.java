@@ -190,7 +190,12 @@ class TiersTest {
     fs.truncate("/logs/app", 12L * RECORD_BYTES);
     assertRecords(fs, "/snapshot/app", RECORDS + 1);
     fs.deleteSnapshot("/snapshot");
-    until(() -> store.objects.size() == 2);
+    // A slow chunkserver can cause an early seal, so the number of chunks varies.
+    int chunks = fs.locations("/logs/app", 0, Long.MAX_VALUE).size();
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(
+            () -> assertEquals(chunks, store.objects.size(), store.objects.keySet().toString()));
     assertRecords(fs, "/logs/app", 12);
   }
 

@@ -210,7 +210,13 @@ final class ChunkMove {
           if (TierContext.isRefused(reply, Code.CORRUPT)) {
             context.suspectReplica(source.store(), row.id());
           }
-          logIf(reply instanceof ChunkReply.Done, ImageStep.of(Kind.RELEASE, image));
+          if (context.read(rows -> new ChunkIndex(rows).row(row.id())) == null) {
+            // The chunk was freed meanwhile, and the deletion of its object may have preceded the
+            // upload.
+            logIf(true, ImageStep.of(Kind.ORPHAN, image.tier().name(), image.id()));
+          } else {
+            logIf(reply instanceof ChunkReply.Done, ImageStep.of(Kind.RELEASE, image));
+          }
         });
   }
 

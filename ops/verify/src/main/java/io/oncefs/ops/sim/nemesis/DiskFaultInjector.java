@@ -132,27 +132,25 @@ final class DiskFaultInjector {
   }
 
   /**
-   * Whether enough intact fragments remain without those that a fault takes. A moving fragment is
-   * not intact if either of its replicas is corrupt, because the masters may remove the other.
+   * Whether enough intact fragments remain without those that a fault takes. A moving fragment
+   * counts only if both of its replicas are intact, because the masters may remove either.
    */
   private boolean survives(Stripe stripe, BiPredicate<ChunkId, SimServer> taken) {
-    return stripe.count(
-            (fragment, store) ->
-                !hasCorruptReplica(stripe, fragment)
-                    && cluster.servers.stream()
-                        .anyMatch(each -> each.id().equals(store) && !taken.test(fragment, each)))
+    return stripe.fragments().stream().filter(each -> isIntact(each, taken)).count()
         >= stripe.code().data();
   }
 
-  private boolean hasCorruptReplica(Stripe stripe, ChunkId fragment) {
-    return stripe.fragments().stream()
-        .filter(row -> row.id().equals(fragment))
-        .anyMatch(
-            row ->
-                cluster.servers.stream()
-                    .anyMatch(
-                        each ->
-                            row.isValid(each.id()) && each.corruptReplicas().contains(fragment)));
+  private boolean isIntact(ChunkRow fragment, BiPredicate<ChunkId, SimServer> taken) {
+    List<StoreId> valid = Objects.requireNonNull(fragment.decision()).valid();
+    List<StoreId> intact =
+        cluster.servers.stream()
+            .filter(
+                each ->
+                    !taken.test(fragment.id(), each)
+                        && !each.corruptReplicas().contains(fragment.id()))
+            .map(SimServer::id)
+            .toList();
+    return !valid.isEmpty() && intact.containsAll(valid);
   }
 
   private List<Stripe> stripes() {

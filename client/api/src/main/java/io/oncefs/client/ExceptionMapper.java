@@ -54,6 +54,7 @@ final class ExceptionMapper {
       case TRUNCATED -> new Truncated(message, detail);
       case TRIMMED -> new Trimmed(message, detail);
       case RECORD_TRIMMED -> new RecordTrimmed(message, detail);
+      case CURSOR_EXPIRED -> new CursorExpired(message);
       case CLOSED -> new ClientClosed(message);
     };
   }

@@ -1,5 +1,6 @@
 package io.oncefs.client;
 
+import io.oncefs.client.core.FeedCursor;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -81,6 +82,7 @@ public final class OnceFs implements AutoCloseable {
   private final SecurityClient security;
   private final SnapshotClient snapshots;
   private final UsageClient usage;
+  private final FeedClient feeds;
   private final Transactions transactions;
   private final List<AutoCloseable> resources;
 
@@ -105,6 +107,7 @@ public final class OnceFs implements AutoCloseable {
         new FileUploader(namespace, security, appenders, editor, temporaries, sealer, host.clock());
     this.snapshots = new SnapshotClient(session, namespace);
     this.usage = new UsageClient(session);
+    this.feeds = new FeedClient(session, host.clock());
     this.transactions = new Transactions(session, namespace, appenders);
     this.resources = resources;
   }
@@ -682,6 +685,79 @@ public final class OnceFs implements AutoCloseable {
    */
   public Optional<StoragePolicyInfo> storagePolicy(String path) throws OnceFsException {
     return properties.policy(path);
+  }
+
+  /**
+   * Starts to record the changes to a directory tree, so that it and every directory below it can
+   * be {@linkplain #watch watched}. If the directory has a feed already, this changes only its
+   * retention.
+   *
+   * @param retention for how long events are kept, and up to what size. Without a size, that is 256
+   *     MiB.
+   * @throws NotFound if the path does not exist
+   * @throws NotADirectory if the path is a file
+   * @throws LimitExceeded if the cluster has 256 feeds
+   * @throws PermissionDenied if the caller is not an administrator
+   * @throws UpgradeRequired below feature level 7
+   */
+  public void enableFeed(String directory, Retention retention) throws OnceFsException {
+    FileProperties.Retention limits =
+        new FileProperties.Retention(
+            TimeUnit.MILLISECONDS.convert(retention.maxAge()), retention.maxBytes());
+    properties.set(directory, (request, at) -> new FileChange.SetFeed(request, at, limits));
+  }
+
+  /**
+   * Ends the change feed of a directory, if it has one. Its events are deleted, and its cursors
+   * expire.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws PermissionDenied if the caller is not an administrator
+   */
+  public void disableFeed(String directory) throws OnceFsException {
+    properties.set(directory, (request, at) -> new FileChange.SetFeed(request, at, null));
+  }
+
+  /**
+   * Lists the change feeds by their paths.
+   *
+   * @throws PermissionDenied if the caller is not an administrator
+   */
+  public List<FeedInfo> feeds() throws OnceFsException {
+    return feeds.list();
+  }
+
+  /**
+   * Lists a directory tree and follows its changes, without a gap between the two. The caller sees
+   * only what listings would show to it. Appends cause no events.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws NotADirectory if the path is a file
+   * @throws InvalidArgument if neither the directory nor one above it has a {@linkplain #enableFeed
+   *     feed}
+   * @throws PermissionDenied if the caller may not list the directory
+   */
+  public Watch watch(String directory) throws OnceFsException {
+    return feeds.watch(directory);
+  }
+
+  /**
+   * Follows the changes to a directory tree after a cursor. The first poll reports a cursor that
+   * has expired.
+   *
+   * @param cursor from {@link FileEvent#cursor}, {@link Watch#cursor} or {@link #feedCursor}
+   * @throws InvalidArgument if the cursor is malformed
+   */
+  public Watch watch(String directory, String cursor) throws OnceFsException {
+    return feeds.watch(directory, cursor);
+  }
+
+  /**
+   * Returns the cursor after all changes to a directory tree so far. It fails like {@link
+   * #watch(String)}.
+   */
+  public String feedCursor(String directory) throws OnceFsException {
+    return new FeedCursor(feeds.end(directory), false).text();
   }
 
   /**

@@ -112,6 +112,12 @@ public final class Limits {
   /** Entries of one directory page, one chunk list page, one record search. */
   public static final int PAGE_MAX = 1_000;
 
+  /** The change feeds of a cluster. */
+  public static final int FEEDS_MAX = 256;
+
+  /** How long a master waits for the next event of a feed before it answers without one. */
+  public static final long FEED_WAIT_MILLIS_MAX = 10_000;
+
   /** How long the master answers a repeated request id with the original result. */
   public static final long REQUEST_RETENTION_MILLIS = 3_600_000;
 

@@ -18,11 +18,13 @@ public enum FeatureLevel {
   V4,
   /** Adds tiers, storage policies and chunk images. */
   V5,
-  /** Adds erasure coding. The newest level of version 0.2.0. */
-  V6;
+  /** Adds erasure coding. */
+  V6,
+  /** Adds change feeds. The newest level of version 0.2.0. */
+  V7;
 
   /** The newest level that this build supports. */
-  public static final FeatureLevel LATEST = V6;
+  public static final FeatureLevel LATEST = V7;
 
   /** What a server of version 0.1.0 reports as its newest level. */
   public static final int NOT_REPORTED = 0;

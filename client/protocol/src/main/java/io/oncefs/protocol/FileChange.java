@@ -188,6 +188,24 @@ public sealed interface FileChange extends MasterRequest.Change {
   }
 
   /**
+   * Enables the change feed of a directory tree, changes its limits, or disables it.
+   *
+   * @param retention how long and how many bytes of events are kept, with 0 for the default size;
+   *     null to disable the feed
+   */
+  @SentBy(CLIENT)
+  record SetFeed(RequestId request, String path, @Nullable Retention retention)
+      implements FileChange {
+    /** Seven days, and at most 256 MiB. */
+    public static final Retention DEFAULT_RETENTION = new Retention(7 * 86_400_000L, 256L << 20);
+
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V7;
+    }
+  }
+
+  /**
    * Sets the quota of a directory tree.
    *
    * @param quota null to remove it

@@ -270,6 +270,30 @@ public sealed interface MasterReply {
   /** Wraps any reply to an authenticated caller. The transport passes on only the inner reply. */
   record Granted(MasterReply reply, Grant grant) implements MasterReply {}
 
+  /**
+   * Answers {@code ReadFeed}.
+   *
+   * @param more whether the feed has events after {@code next}
+   * @param listing what remains of the requested listing; null if nothing does
+   */
+  record FeedPage(
+      List<FeedEvent> events, FeedPosition next, boolean more, @Nullable FeedListing listing)
+      implements MasterReply {
+    public FeedPage {
+      events = List.copyOf(events);
+    }
+  }
+
+  /** Answers {@code ListFeeds}. */
+  record Feeds(List<FeedEntry> entries) implements MasterReply {
+    public Feeds {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /** A directory that has a change feed, with the events that are kept now. */
+  record FeedEntry(String path, FileProperties.Retention retention, long events, long bytes) {}
+
   /** Answers {@code LocateImage}. */
   record Image(ImageLocation location) implements MasterReply {}
 
@@ -383,7 +407,9 @@ public sealed interface MasterReply {
       /** The caller lacks a role, a file permission, or the handle of the file in the detail. */
       PERMISSION_DENIED,
       /** A server is too old for the request, or the cluster's feature level is too low. */
-      UPGRADE_REQUIRED
+      UPGRADE_REQUIRED,
+      /** A change feed cannot be continued from this position. */
+      CURSOR_EXPIRED
     }
   }
 }

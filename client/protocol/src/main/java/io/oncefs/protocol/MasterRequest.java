@@ -434,6 +434,28 @@ public sealed interface MasterRequest {
   @SentBy({CLIENT, CHUNKSERVER, MASTER})
   record WhoAmI() implements MasterRequest {}
 
+  /**
+   * Reads the events of a directory tree. Once there are no further ones, the same reply continues
+   * a listing, so that each listed entry is valid at its place among the events.
+   *
+   * @param from null for the current end of the nearest feed at or above the path
+   * @param listing null to list nothing
+   * @param max the most events to examine, and the most entries to list
+   * @param waitMillis how long to wait if there is nothing to report
+   */
+  @SentBy(CLIENT)
+  record ReadFeed(
+      String path,
+      @Nullable FeedPosition from,
+      @Nullable FeedListing listing,
+      int max,
+      long waitMillis)
+      implements Query {}
+
+  /** Lists the change feeds. */
+  @SentBy(ADMIN)
+  record ListFeeds() implements Query {}
+
   /** Reads where the image of a chunk is. */
   @SentBy({CHUNKSERVER, ADMIN})
   record LocateImage(ChunkId chunk) implements Query {}

@@ -199,6 +199,7 @@ public final class SampleMessages {
     all.addAll(SampleTransactionMessages.requests());
     all.addAll(SampleSecurityMessages.requests());
     all.addAll(SampleTierMessages.requests());
+    all.addAll(SampleFeedMessages.requests());
     all.add(new MasterRequest.CreateFile(zero, "", FileOptions.DEFAULT, false, true));
     all.add(new MasterRequest.MakeDirectory(REQUEST, "/a/b", true));
     all.add(new MasterRequest.Rename(REQUEST, "/a", LONGEST_PATH, false));
@@ -273,6 +274,7 @@ public final class SampleMessages {
     all.addAll(SampleTransactionMessages.replies());
     all.addAll(SampleSecurityMessages.replies());
     all.addAll(SampleTierMessages.replies());
+    all.addAll(SampleFeedMessages.replies());
     all.add(new MasterReply.Status(ROOT));
     all.add(new MasterReply.Status(STATUS));
     all.add(new MasterReply.Deleted(MAX_LONG));

@@ -1,11 +1,13 @@
 package io.oncefs.master.core;
 
 import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.model.FeedRow;
 import io.oncefs.master.tables.Cursor;
 
 /**
@@ -20,6 +22,7 @@ import io.oncefs.master.tables.Cursor;
  * @param garbageCopies replicas that chunkservers are ordered to delete
  * @param arrivingCopies replicas that chunkservers are ordered to copy
  * @param requests results that are remembered for retries
+ * @param feedBytes the size of the events that change feeds keep
  * @param balancing whether the balancer is enabled
  */
 public record Counts(
@@ -32,6 +35,7 @@ public record Counts(
     long garbageCopies,
     long arrivingCopies,
     long requests,
+    long feedBytes,
     boolean balancing) {
   /** The most rows that a scan counts. */
   public static final int COUNT_MAX = 10_000;
@@ -47,6 +51,7 @@ public record Counts(
         countRows(rows.rows(ChunkTables.GARBAGE).scan(null, null)),
         countRows(rows.rows(ChunkTables.ARRIVING).scan(null, null)),
         Counters.read(rows, Counter.REQUESTS),
+        new FeedIndex(rows).all().stream().mapToLong(FeedRow::bytes).sum(),
         Counters.read(rows, Counter.BALANCING_OFF) == 0);
   }
 

@@ -9,6 +9,7 @@ import io.oncefs.master.core.chunks.ChunkTables.Reference;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.chunks.FileExtent;
 import io.oncefs.master.core.chunks.Stripe;
+import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
@@ -74,6 +75,7 @@ public final class Invariants {
     check.checkOrders();
     check.checkImages();
     check.broken.addAll(new TransactionIndex(rows).broken());
+    check.broken.addAll(new FeedIndex(rows).broken());
     return check.broken;
   }
 

@@ -8,6 +8,7 @@ import io.oncefs.master.core.chunks.ChunkRows;
 import io.oncefs.master.core.chunks.ReplicaCommands;
 import io.oncefs.master.core.chunks.Seals;
 import io.oncefs.master.core.chunks.Tails;
+import io.oncefs.master.core.feed.Feeds;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.operations.OperationContext;
@@ -52,6 +53,7 @@ public final class MasterState {
   private final OperationContext operations;
   private final Registration registration;
   private final Transactions transactions;
+  private final Feeds feeds;
   private final Consumer<LoggedDecision> onDecision;
 
   public MasterState(TableStore store) {
@@ -76,6 +78,7 @@ public final class MasterState {
     this.reservations = new ChunkReservations(counters);
     this.publisher = new ChunkPublisher(tables, chunks, namespace, replicaCommands, reservations);
     this.registration = new Registration(tables, counters);
+    this.feeds = new Feeds(tables);
     this.transactions = new Transactions(tables, operations, onDecision);
   }
 
@@ -144,6 +147,7 @@ public final class MasterState {
     counters.raise(Counter.SPARED_TO, counters.get(Counter.NEXT_CHUNK));
     replicaCommands.cancelDrops();
     images.afterRestore();
+    feeds.afterRestore();
     // The lost masters may have undeleted entries of the trash, so their expiry starts over.
     counters.raise(Counter.RESTORE_TIME_MILLIS, counters.get(Counter.CLUSTER_TIME_MILLIS));
   }
@@ -250,7 +254,7 @@ public final class MasterState {
 
     @Override
     public Result trimExpired(Command.TrimExpired command) {
-      return operations.trimExpired(command);
+      return operations.trimExpired(command, new Stamp(nowMillis, clusterTimeMillis));
     }
 
     @Override
@@ -276,6 +280,11 @@ public final class MasterState {
     @Override
     public Result changeImages(Command.ChangeImages command) {
       return images.apply(command);
+    }
+
+    @Override
+    public Result expireEvents(Command.ExpireEvents command) {
+      return feeds.expire(command.rows(), clusterTimeMillis);
     }
 
     @Override

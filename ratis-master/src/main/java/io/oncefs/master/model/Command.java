@@ -371,6 +371,14 @@ public sealed interface Command {
     }
   }
 
+  /** Deletes at most {@code rows} events that their feeds no longer keep. */
+  record ExpireEvents(int rows) implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.expireEvents(this);
+    }
+  }
+
   /** Visits a command, with one method for each kind. */
   interface Cases<R> {
     R change(Change command);
@@ -420,5 +428,7 @@ public sealed interface Command {
     R publishFile(PublishFile command);
 
     R changeImages(ChangeImages command);
+
+    R expireEvents(ExpireEvents command);
   }
 }

@@ -40,6 +40,7 @@ final class ReadHandler implements AutoCloseable {
   private final TableQueries queries;
   private final ImageReaders imageReaders;
   private final LoopGroup readers;
+  private final FeedPolls feedPolls;
   private final InlineReadPolicy inlinePolicy;
   private volatile boolean closed;
 
@@ -58,6 +59,7 @@ final class ReadHandler implements AutoCloseable {
     this.replies = replies;
     this.queries = new TableQueries(settings.maintenance().trashMillis());
     this.readers = new LoopGroup(host, "master-reads-" + settings.node(), READERS);
+    this.feedPolls = new FeedPolls(readers.all().get(0), host.clock(), views);
     this.inlinePolicy = new InlineReadPolicy(host.clock());
   }
 
@@ -96,9 +98,15 @@ final class ReadHandler implements AutoCloseable {
 
   private void readNow(Query query, @Nullable User user, Consumer<MasterReply> answer) {
     Runnable task =
-        () ->
-            answer.accept(
-                views.read(rows -> imageReaders.addTo(rows, queries.answer(rows, query, user))));
+        () -> {
+          MasterReply reply =
+              views.read(rows -> imageReaders.addTo(rows, queries.answer(rows, query, user)));
+          if (query instanceof MasterRequest.ReadFeed read) {
+            feedPolls.onReply(read, user, reply, answer);
+          } else {
+            answer.accept(reply);
+          }
+        };
     if (!isShort(query) || !inlinePolicy.tryInline(SHORT_BYTES, () -> runInline(task))) {
       readers.execute(task);
     }

@@ -63,6 +63,7 @@ final class StatusGauges {
     gauge(
         metrics, status, "tiers-failing", each -> sum(each, tier -> flag(!tier.error().isEmpty())));
     gauge(metrics, status, "replicated-bytes", each -> Math.max(0, each.tiers().replicatedBytes()));
+    gauge(metrics, status, "feed-bytes", each -> each.counts().feedBytes());
     gauge(metrics, status, "trashed", each -> each.counts().trashed());
     gauge(metrics, status, "copies-arriving", each -> each.counts().arrivingCopies());
     gauge(metrics, status, "deleted-trees", each -> each.counts().deletedTrees());

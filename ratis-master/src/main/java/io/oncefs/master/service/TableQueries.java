@@ -7,6 +7,8 @@ import io.oncefs.common.Limits;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.feed.FeedIndex;
+import io.oncefs.master.core.feed.FeedQuery;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
@@ -66,6 +68,8 @@ final class TableQueries {
       return new UsageQueries(rows, user).retentions(list.startAfter());
     } else if (query instanceof MasterRequest.SumUsage sum) {
       return new UsageQueries(rows, user).sum(sum.startAfter());
+    } else if (query instanceof MasterRequest.ReadFeed read) {
+      return FeedQuery.answer(rows, read, user);
     } else if (user == null) {
       return answer(rows, query);
     }
@@ -98,6 +102,8 @@ final class TableQueries {
       return describeChunk(rows, describe.chunk());
     } else if (query instanceof MasterRequest.LocateImage locate) {
       return locateImage(rows, locate.chunk());
+    } else if (query instanceof MasterRequest.ListFeeds) {
+      return new FeedIndex(rows).list();
     } else if (query instanceof MasterRequest.ListTrash list) {
       return listTrash(rows, list);
     } else if (query instanceof MasterRequest.GetProperties get) {

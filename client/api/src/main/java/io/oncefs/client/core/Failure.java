@@ -81,6 +81,8 @@ public record Failure(
     PERMISSION_DENIED,
     /** A server is too old, or the feature level is too low. The operation had no effect. */
     UPGRADE_REQUIRED,
+    /** A change feed cannot be continued from the cursor. */
+    CURSOR_EXPIRED,
     /** This client or appender was closed. */
     CLOSED
   }

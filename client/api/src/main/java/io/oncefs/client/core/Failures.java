@@ -131,6 +131,7 @@ public final class Failures {
           case STALE -> Kind.STALE;
           case FINISHED -> Kind.FINISHED;
           case UPGRADE_REQUIRED -> Kind.UPGRADE_REQUIRED;
+          case CURSOR_EXPIRED -> Kind.CURSOR_EXPIRED;
           case READ_ONLY -> Kind.READ_ONLY;
           case PERMISSION_DENIED -> Kind.PERMISSION_DENIED;
           case QUOTA_EXCEEDED -> Kind.QUOTA_EXCEEDED;

@@ -257,6 +257,11 @@ public final class ClusterSession implements AutoCloseable {
                 context.now() + Math.min(nanos, context.settings().requestNanos())));
   }
 
+  /** Returns the request timeout. */
+  public long requestNanos() {
+    return context.settings().requestNanos();
+  }
+
   /** Completes after a pause on the client's clock. */
   public CompletableFuture<Boolean> pause(long nanos) {
     return context.onLoop(

@@ -178,6 +178,12 @@ final class FileChangeCodec {
               (request, path, from) ->
                   new FileChange.SetPolicy(request, path, read(from.getSetPolicy()))),
           new Codec<>(
+              FileChange.SetFeed.class,
+              ChangeCase.SET_FEED,
+              (change, to) -> to.setSetFeed(write(change.retention())),
+              (request, path, from) ->
+                  new FileChange.SetFeed(request, path, read(from.getSetFeed()))),
+          new Codec<>(
               SetQuota.class,
               ChangeCase.SET_QUOTA,
               (change, to) -> to.setSetQuota(write(change.quota())),

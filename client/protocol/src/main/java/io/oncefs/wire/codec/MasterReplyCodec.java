@@ -109,6 +109,10 @@ public final class MasterReplyCodec {
       answer.setImage(TierCodec.write(image.location()));
     } else if (reply instanceof MasterReply.Tiers tiers) {
       answer.setTiers(TierCodec.write(tiers));
+    } else if (reply instanceof MasterReply.FeedPage page) {
+      answer.setFeedPage(FeedCodec.write(page));
+    } else if (reply instanceof MasterReply.Feeds feeds) {
+      answer.setFeeds(FeedCodec.write(feeds));
     } else if (reply instanceof Servers servers) {
       answer.setServers(write(servers));
     } else if (reply instanceof Identity identity) {
@@ -158,6 +162,8 @@ public final class MasterReplyCodec {
       case USAGE -> UsageCodec.read(answer.getUsage());
       case CAPACITY -> UsageCodec.read(answer.getCapacity());
       case IMAGE -> new MasterReply.Image(TierCodec.read(answer.getImage()));
+      case FEED_PAGE -> FeedCodec.read(answer.getFeedPage());
+      case FEEDS -> FeedCodec.read(answer.getFeeds());
       case TIERS -> TierCodec.read(answer.getTiers());
       case TRANSACTION -> TransactionCodec.read(answer.getTransaction());
       case TRANSACTIONS -> TransactionCodec.read(answer.getTransactions());
@@ -288,7 +294,7 @@ public final class MasterReplyCodec {
   private static FailedReply write(Failed failed) {
     Failed.Code general =
         switch (failed.code()) {
-          case FINISHED, READ_ONLY, PRECONDITION_FAILED -> Failed.Code.INVALID;
+          case FINISHED, READ_ONLY, PRECONDITION_FAILED, CURSOR_EXPIRED -> Failed.Code.INVALID;
           case QUOTA_EXCEEDED -> Failed.Code.LIMIT;
           case PERMISSION_DENIED, UPGRADE_REQUIRED -> Failed.Code.INVALID;
           default -> failed.code();

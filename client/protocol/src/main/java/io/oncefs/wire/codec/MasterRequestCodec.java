@@ -122,6 +122,10 @@ public final class MasterRequestCodec {
       call.setLocateImage(locate.chunk().value());
     } else if (request instanceof MasterRequest.ListTiers) {
       call.setListTiers(true);
+    } else if (request instanceof MasterRequest.ReadFeed read) {
+      call.setReadFeed(FeedCodec.write(read));
+    } else if (request instanceof MasterRequest.ListFeeds) {
+      call.setListFeeds(true);
     } else if (request instanceof SwitchBalancing balancing) {
       call.setSwitchBalancing(SwitchBalancingRequest.newBuilder().setOn(balancing.on()));
     } else if (request instanceof MasterRequest.RaiseFeatureLevel raise) {
@@ -217,6 +221,8 @@ public final class MasterRequestCodec {
       case ASSIGN_DUTY -> read(call.getAssignDuty());
       case SWITCH_BALANCING -> new SwitchBalancing(call.getSwitchBalancing().getOn());
       case LOCATE_IMAGE -> new MasterRequest.LocateImage(new ChunkId(call.getLocateImage()));
+      case READ_FEED -> FeedCodec.read(call.getReadFeed());
+      case LIST_FEEDS -> new MasterRequest.ListFeeds();
       case LIST_TIERS -> new MasterRequest.ListTiers();
       case RAISE_FEATURE_LEVEL ->
           new MasterRequest.RaiseFeatureLevel(FeatureLevel.of(call.getRaiseFeatureLevel()));

@@ -25,6 +25,8 @@ import io.oncefs.ops.cli.daemon.FormatCommand;
 import io.oncefs.ops.cli.daemon.GatewayCommand;
 import io.oncefs.ops.cli.daemon.MasterCommand;
 import io.oncefs.ops.cli.doctor.DoctorCommand;
+import io.oncefs.ops.cli.feed.FeedCommand;
+import io.oncefs.ops.cli.feed.WatchCommand;
 import io.oncefs.ops.cli.file.copy.AppendCommand;
 import io.oncefs.ops.cli.file.copy.CopyCommand;
 import io.oncefs.ops.cli.file.copy.GetCommand;
@@ -86,6 +88,7 @@ final class Commands {
           CatCommand.class,
           HeadCommand.class,
           TailCommand.class,
+          WatchCommand.class,
           PutCommand.class,
           GetCommand.class,
           AppendCommand.class,
@@ -113,6 +116,7 @@ final class Commands {
           FinishCommand.class,
           AttributeCommand.class,
           QuotaCommand.class,
+          FeedCommand.class,
           SetReplicationCommand.class);
 
   private static final List<Class<?>> SECURITY =

@@ -62,7 +62,7 @@ record EveryRequest(
     } else if (plain == long.class || plain == Long.class) {
       return name.equals("transaction")
           ? transaction
-          : name.matches(".*Millis|chunkBytes") ? 65_536L : 1L;
+          : name.matches("(?!wait).*Millis|chunkBytes") ? 65_536L : 1L;
     } else if (plain == int.class) {
       return 1;
     } else if (plain == boolean.class) {

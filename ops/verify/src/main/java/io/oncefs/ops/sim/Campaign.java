@@ -175,6 +175,7 @@ public final class Campaign {
                 || each.needsEdits() != (workload == Workload.EDITS)
                 || each.needsTiers() != (workload == Workload.TIERS)
                 || each.needsCodes() != (workload == Workload.CODES)
+                || each.needsFeed() != (workload == Workload.FEED)
                 || each.needsBank() != (workload == Workload.BANK));
     return unreached;
   }

@@ -11,6 +11,7 @@ import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.edit.EditWorkload;
+import io.oncefs.ops.sim.edit.FeedWorkload;
 import io.oncefs.ops.sim.nemesis.Nemesis;
 import io.oncefs.ops.sim.tier.CodeWorkload;
 import io.oncefs.ops.sim.tier.TierWorkload;
@@ -199,6 +200,8 @@ public final class Simulation implements ActorWorkload.Run {
       actors = new TierWorkload(cluster, this, plan.operations());
     } else if (plan.workload() == Workload.CODES) {
       actors = new CodeWorkload(cluster, this, plan.operations());
+    } else if (plan.workload() == Workload.FEED) {
+      actors = new FeedWorkload(cluster, this, plan.operations());
     } else if (plan.workload() == Workload.BANK) {
       actors = new BankWorkload(cluster, this, plan.operations());
     }

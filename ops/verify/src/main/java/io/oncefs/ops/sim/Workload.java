@@ -85,7 +85,12 @@ public enum Workload {
    * Like {@link #TIERS}, with erasure codes. In every run, fragments are damaged, servers join and
    * are decommissioned, and the balancer is switched. It runs only when it is named.
    */
-  CODES(1, 2, 1, 1, 500, 2, 50, 150);
+  CODES(1, 2, 1, 1, 500, 2, 50, 150),
+  /**
+   * Watchers follow the change feeds of edited files and of moving directories. It runs only when
+   * it is named.
+   */
+  FEED(1, 2, 1, 2, 500, 2, 50, 150);
 
   final int files;
   final int clients;
@@ -155,7 +160,7 @@ public enum Workload {
 
   /** Whether it is part of the cycle that runs when no workload is named. */
   public boolean rotates() {
-    return this != EDITS && this != BANK && this != UPGRADE && this != TIERS && this != CODES;
+    return compareTo(EDITS) < 0;
   }
 
   /** Returns the settings of named writers. */

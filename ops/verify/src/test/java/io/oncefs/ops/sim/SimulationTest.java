@@ -47,13 +47,18 @@ class SimulationTest {
   }
 
   @Test
+  void replayingAFeedReproducesItsTree() throws InterruptedException {
+    run(Workload.FEED, 12, 1);
+  }
+
+  @Test
   void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
     run(Workload.UPGRADE, 12, 2);
   }
 
   @ParameterizedTest
   @NullSource
-  @EnumSource(names = {"EDITS", "BANK", "UPGRADE", "TIERS", "CODES"})
+  @EnumSource(names = {"EDITS", "BANK", "UPGRADE", "TIERS", "CODES", "FEED"})
   @EnabledIfSystemProperty(named = "oncefs.test.seeds", matches = "\\d+")
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void manySeedsPassAndReachEveryRareBranch(Workload workload) throws InterruptedException {

@@ -89,6 +89,7 @@ final class ChangeAccess {
     simple(SetQuota.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(
         FileChange.SetPolicy.class, (c, check) -> check.require(false, "is not an administrator"));
+    simple(FileChange.SetFeed.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(TierChange.SetTier.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(
         TierChange.RemoveTier.class, (c, check) -> check.require(false, "is not an administrator"));

@@ -2,6 +2,7 @@ package io.oncefs.master.core.operations;
 
 import io.oncefs.master.core.access.AccessCheck;
 import io.oncefs.master.core.chunks.ChunkPublisher;
+import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
@@ -71,6 +72,7 @@ public final class NamespaceOperations {
           row(SetReplication.class, new SetReplicationOperation()),
           row(SetRetention.class, new SetRetentionOperation()),
           row(SetQuota.class, new SetQuotaOperation()),
+          row(FileChange.SetFeed.class, new SetFeedOperation()),
           row(FileChange.SetPolicy.class, new TierOperations.SetStoragePolicy()),
           row(TierChange.SetTier.class, new TierOperations.Define()),
           row(TierChange.RemoveTier.class, new TierOperations.Remove()),
@@ -140,6 +142,24 @@ public final class NamespaceOperations {
       NamespaceOperation<C> operation,
       C change,
       @Nullable User user,
+      OperationContext context,
+      Stamp now) {
+    EventRecorder recorder = EventRecorder.ifNeeded(context.namespace().tables(), now);
+    ChangeEvents events =
+        recorder == null
+            ? null
+            : new ChangeEvents(change, operation.paths(change), context, recorder);
+    Result result = applyAs(user, operation, change, context, now);
+    if (events != null && (result instanceof Result.Entry || result instanceof Result.Deleted)) {
+      events.record();
+    }
+    return result;
+  }
+
+  private static <C extends Change> Result applyAs(
+      @Nullable User user,
+      NamespaceOperation<C> operation,
+      C change,
       OperationContext context,
       Stamp now) {
     if (user != null) {

@@ -5,6 +5,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkRows;
 import io.oncefs.master.core.chunks.Extents;
 import io.oncefs.master.core.chunks.ReplicaCommands;
+import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PathWalk;
@@ -17,6 +18,7 @@ import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.security.User;
 import java.util.List;
@@ -105,7 +107,7 @@ public record OperationContext(
   }
 
   /** Applies the leader's decision to trim a file, if it is still valid. */
-  public Result trimExpired(Command.TrimExpired command) {
+  public Result trimExpired(Command.TrimExpired command, Stamp now) {
     FileRow file = namespace.tree().row(command.file());
     if (file == null || namespace.tree().pathOf(file.id()) == null) {
       return new Result.Cleared(0);
@@ -117,7 +119,12 @@ public record OperationContext(
       return new Result.Cleared(0);
     }
     snapshots.beforeChange(file);
-    return dropped(file, extents.trim(file, command.offset(), TRIM_ROWS));
+    FileRow trimmed = extents.trim(file, command.offset(), TRIM_ROWS);
+    EventRecorder events = EventRecorder.ifNeeded(namespace.tables(), now);
+    if (events != null) {
+      events.edited(file, trimmed);
+    }
+    return dropped(file, trimmed);
   }
 
   /** Drops extents that a trim has left. */

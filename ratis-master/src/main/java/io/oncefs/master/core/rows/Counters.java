@@ -67,6 +67,8 @@ public final class Counters {
     RESTORED_ATTEMPTS_TO("restored-attempts-to", 0),
     /** The number of tiers. While it is 0, the tables of images are empty. */
     TIERS("tiers", 0),
+    /** The number of change feeds that are not retired. */
+    FEEDS("feeds", 0),
     /** 1 if the balancer is disabled. */
     BALANCING_OFF("balancing-off", 0),
     /** The top directory of the snapshot that is being built; 0 if there is none. */

@@ -5,6 +5,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.operations.OperationContext;
@@ -425,6 +426,10 @@ public final class Transactions {
             now.clusterTimeMillis() + keptMillis,
             row.stuckClusterTimeMillis());
     tables.put(decided);
+    EventRecorder events = EventRecorder.ifNeeded(namespace.tables(), now);
+    if (events != null && outcome == State.COMMITTED) {
+      events.committed(decided.status());
+    }
     onDecision.accept(LoggedDecision.of(decided.status(), now.wallMillis()));
     return decided;
   }

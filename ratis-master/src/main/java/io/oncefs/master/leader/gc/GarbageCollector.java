@@ -10,6 +10,7 @@ import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.OldestDeletions;
 import io.oncefs.master.core.namespace.Trash;
@@ -47,6 +48,7 @@ public final class GarbageCollector {
   private static final int TRASH_ROWS = 500;
 
   private static final int DROP_ROWS = 500;
+  private static final int EVENT_ROWS = 1_000;
 
   private final Proposer proposer;
   private final TableViews views;
@@ -55,6 +57,7 @@ public final class GarbageCollector {
   private final OldestDeletions oldest = new OldestDeletions();
   private boolean emptying;
   private boolean settling;
+  private boolean expiringEvents;
   private int inFlight;
 
   /**
@@ -71,6 +74,25 @@ public final class GarbageCollector {
     emptyTrash();
     reclaim();
     settleForgotten();
+    expireEvents();
+  }
+
+  /** Deletes the events that their feeds no longer keep, one batch after another. */
+  private void expireEvents() {
+    if (expiringEvents
+        || !views.read(rows -> new FeedIndex(rows).isExpiryDue(proposer.clusterTimeMillis()))) {
+      return;
+    }
+    expiringEvents = true;
+    proposer.propose(
+        new Command.ExpireEvents(EVENT_ROWS),
+        answer -> {
+          expiringEvents = false;
+          if (answer instanceof ProposalResult.Applied applied
+              && applied.result().equals(new Result.Cleared(EVENT_ROWS))) {
+            expireEvents();
+          }
+        });
   }
 
   /** Settles the delete orders of forgotten chunkservers, which will never report them as done. */

@@ -200,4 +200,9 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
     return entry.setExpireTransactions(
         Entries.ExpireTransactions.newBuilder().setRows(from.rows()));
   }
+
+  @Override
+  public Entries.Entry.Builder expireEvents(Command.ExpireEvents from) {
+    return entry.setExpireEvents(from.rows());
+  }
 }

@@ -15,14 +15,7 @@ import java.util.List;
 public final class SecurityRowCodecs {
   public static final Codec<Permission> PERMISSION =
       RowCodecs.codec(
-          SecurityRows.PermissionRow.parser(),
-          row ->
-              SecurityRows.PermissionRow.newBuilder()
-                  .setOwner(row.owner())
-                  .setGroup(row.group())
-                  .setMode(row.mode())
-                  .build(),
-          from -> new Permission(from.getOwner(), from.getGroup(), from.getMode()));
+          SecurityRows.PermissionRow.parser(), SecurityRowCodecs::write, SecurityRowCodecs::read);
 
   /** A user who is not an administrator. */
   public static final Codec<User> USER =
@@ -49,6 +42,18 @@ public final class SecurityRowCodecs {
                   .toList());
 
   private SecurityRowCodecs() {}
+
+  static SecurityRows.PermissionRow write(Permission row) {
+    return SecurityRows.PermissionRow.newBuilder()
+        .setOwner(row.owner())
+        .setGroup(row.group())
+        .setMode(row.mode())
+        .build();
+  }
+
+  static Permission read(SecurityRows.PermissionRow from) {
+    return new Permission(from.getOwner(), from.getGroup(), from.getMode());
+  }
 
   private static SecurityRows.TokenRow write(TokenRow row) {
     BearerToken token = row.token();

@@ -17,6 +17,7 @@ import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -192,6 +193,9 @@ public final class MasterClient {
 
     /** A seal waits for fences, and waiting longer for it is cheaper than asking again. */
     private long attemptTimeoutNanos() {
+      if (request instanceof MasterRequest.ReadFeed read) {
+        return attemptNanos + TimeUnit.MILLISECONDS.toNanos(read.waitMillis());
+      }
       return request instanceof MasterRequest.SealChunk ? 3 * attemptNanos : attemptNanos;
     }
 

@@ -53,7 +53,8 @@ final class TermProbeReads implements MasterCalls {
       MasterRequest request,
       long timeoutNanos,
       CallListener<MasterReply> listener) {
-    if (!(request instanceof Query query)) {
+    // A long poll gains nothing from witnesses, and would count as a concurrent read.
+    if (!(request instanceof Query query) || request instanceof MasterRequest.ReadFeed) {
       calls.call(address, request, timeoutNanos, listener);
       return;
     }

@@ -132,6 +132,7 @@ class PreparedTablesTest {
           counts.garbageCopies(),
           counts.arrivingCopies(),
           0,
+          counts.feedBytes(),
           counts.balancing());
     }
   }

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.command;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.AppenderStopped;
+import io.oncefs.client.CursorExpired;
 import io.oncefs.client.DeadlineExceeded;
 import io.oncefs.client.DirectoryNotEmpty;
 import io.oncefs.client.FileFinished;
@@ -92,6 +93,7 @@ public final class FailureMapper {
     CODES.put(TransactionCommitted.class, ExitCode.EXISTS);
     CODES.put(UpgradeRequired.class, ExitCode.EXISTS);
     CODES.put(Trimmed.class, ExitCode.EXISTS);
+    CODES.put(CursorExpired.class, ExitCode.EXISTS);
     CODES.put(Truncated.class, ExitCode.EXISTS);
     CODES.put(RecordTrimmed.class, ExitCode.EXISTS);
     CODES.put(PermissionDenied.class, ExitCode.DENIED);

@@ -30,6 +30,7 @@ public final class SimClient extends SimNode {
   private @Nullable ClusterSession session;
   private @Nullable ChunkCalls chunkCalls;
   private @Nullable MasterCalls masterCalls;
+  private @Nullable String user;
 
   SimClient(
       SimNetwork network,
@@ -40,6 +41,13 @@ public final class SimClient extends SimNode {
     super(network, address, 1, faults);
     this.masters = masters;
     this.onStart = onStart;
+  }
+
+  /**
+   * Makes it an authenticated user from its next start on. Such a client can use only the masters.
+   */
+  public void actAs(String name) {
+    user = name;
   }
 
   public ClusterSession session() {
@@ -64,6 +72,9 @@ public final class SimClient extends SimNode {
 
   @Override
   void boot(SimProcess started) {
+    if (user != null) {
+      started.actAs(user);
+    }
     ChunkCalls calls = network.chunkCalls(started);
     chunkCalls = calls;
     masterCalls = network.masterCalls(started);

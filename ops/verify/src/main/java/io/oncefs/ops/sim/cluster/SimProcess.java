@@ -6,6 +6,7 @@ import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.protocol.rpc.MasterService;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.sim.SimHost;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ final class SimProcess {
    */
   EventLoop inbox() {
     return inbox;
+  }
+
+  /** Makes it an authenticated user, to whom file permissions apply. */
+  void actAs(String user) {
+    caller = CallContext.of(user, Role.CLIENT, List.of(), CallContext.Method.CERTIFICATE);
   }
 
   void serve(ChunkService service) {

@@ -127,6 +127,12 @@ public enum CoverageProbe {
   FRAGMENT_REBUILT("a fragment was ordered that no running server had"),
   FRAGMENT_EVACUATED("a fragment was ordered off a server that was being decommissioned"),
   FRAGMENT_MOVED("a fragment was ordered off another running server"),
+  // Only the workload with change feeds reaches the following branches.
+  FEED_RESUMED("a watcher resumed from the cursor of an event in the middle of a page"),
+  FEED_RESUMED_IN_LISTING("a watcher resumed while directories remained to be listed"),
+  FEED_RENAME_IN_LISTING("a directory was renamed while a watcher was listing"),
+  FEED_REVEALED("a change of permissions revealed a directory to a watcher"),
+  FEED_EXPIRED("the cursor of a watcher expired"),
   // Only the bank workload reaches the branches from here on.
   TRANSFER_DUPLICATE("a sequence was run again after its commit"),
   TRANSFER_RESUMED("a sequence was run again while it was prepared"),
@@ -160,7 +166,12 @@ public enum CoverageProbe {
 
   /** Returns whether only the workload with erasure codes can reach it. */
   public boolean needsCodes() {
-    return compareTo(STRIPE_RELEASE) >= 0 && !needsBank();
+    return compareTo(STRIPE_RELEASE) >= 0 && compareTo(FEED_RESUMED) < 0;
+  }
+
+  /** Returns whether only the workload with change feeds can reach it. */
+  public boolean needsFeed() {
+    return compareTo(FEED_RESUMED) >= 0 && !needsBank();
   }
 
   /** Returns whether only the bank workload can reach it. */

@@ -1,0 +1,11 @@
+package io.oncefs.client;
+
+/**
+ * The change feed of a directory tree.
+ *
+ * @param path the directory
+ * @param retention for how long and up to what size it keeps events
+ * @param events the number of events that it keeps now
+ * @param bytes their size
+ */
+public record FeedInfo(String path, Retention retention, long events, long bytes) {}

@@ -1,0 +1,231 @@
+package io.oncefs.ops.sim.edit;
+
+import io.oncefs.client.core.FeedCursor;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.Outcome;
+import io.oncefs.master.model.Result;
+import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.protocol.FeedEvent;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the edit workload and moves directories while watchers follow the change feeds. The tree
+ * that each watcher rebuilds from its events must equal the model.
+ */
+public final class FeedWorkload extends EditWorkload {
+  private static final String SNAPSHOTS = "/snapshots";
+
+  final TreeModel tree = new TreeModel();
+
+  private final List<Watcher> watchers = new ArrayList<>();
+  private final List<TransactionStatus> commits = new ArrayList<>();
+
+  /**
+   * The size of the feed of the moving directories, which is so small in some runs that cursors
+   * expire.
+   */
+  private final long treeFeedBytes;
+
+  /** The start of the feed of the edited files. */
+  private @Nullable String firstCursor;
+
+  private @Nullable Watcher complete;
+  private @Nullable Watcher ordinaryUser;
+
+  public FeedWorkload(SimCluster cluster, Run run, int changes) {
+    super(cluster, run, changes);
+    this.treeFeedBytes = cluster.scheduler.random().nextInt(3) == 0 ? 1_500 : 0;
+    cluster.raft.observer = cluster.raft.observer.andThen(this::logged);
+  }
+
+  private void logged(Command command, Outcome outcome) {
+    run.guarded(() -> tree.logged(command, outcome));
+    if (!outcome.repeated()
+        && outcome.result() instanceof Result.Transaction step
+        && step.changed()
+        && step.status().state() == TransactionStatus.State.COMMITTED) {
+      commits.add(step.status());
+    }
+  }
+
+  @Override
+  public void setUp(SimClient client) {
+    change(client, id -> new MasterRequest.MakeDirectory(id, FileSystemModel.ROOT, true));
+    for (String each : List.of("/", FileSystemModel.ROOT)) {
+      change(client, id -> new FileChange.SetFeed(id, each, new Retention(0, 0)));
+    }
+    MasterRequest start = new MasterRequest.ReadFeed(FileSystemModel.ROOT, null, null, 1, 0);
+    firstCursor =
+        new FeedCursor(
+                run.await(client.session().ask(start, MasterReply.FeedPage.class), "a cursor")
+                    .next(),
+                false)
+            .text();
+    super.setUp(client);
+    for (String each : List.of(TreeModel.WATCHED, TreeModel.OUTSIDE)) {
+      for (String below : List.of("/a/b/c", "/a/x/y", "/m/n")) {
+        change(client, id -> new MasterRequest.MakeDirectory(id, each + below, true));
+      }
+    }
+    change(
+        client,
+        id -> new FileChange.SetFeed(id, TreeModel.WATCHED, new Retention(0, treeFeedBytes)));
+    List<Runnable> starts = new ArrayList<>();
+    SimClient user = cluster.addClient(() -> starts.forEach(Runnable::run));
+    user.actAs("bob");
+    starts.add(addActors(user, -1));
+    user.start();
+  }
+
+  /** The client with the index -1 is an ordinary user. */
+  @Override
+  protected List<Actor> actors(SimClient client, int index) {
+    if (index < 0) {
+      ordinaryUser = watch(client, TreeModel.WATCHED, null);
+      return List.of(ordinaryUser);
+    }
+    List<Actor> all = new ArrayList<>(super.actors(client, index));
+    all.add(new TreeEditor(this, client));
+    if (index == 0) {
+      complete = watch(client, FileSystemModel.ROOT, firstCursor);
+      all.addAll(List.of(complete, watch(client, SNAPSHOTS, null)));
+    } else {
+      all.addAll(
+          List.of(
+              watch(client, FileSystemModel.QUOTA_DIRECTORY, null),
+              watch(client, TreeModel.WATCHED, null)));
+    }
+    return all;
+  }
+
+  private Watcher watch(SimClient client, String path, @Nullable String cursor) {
+    Watcher watcher = new Watcher(this, client, path, cursor);
+    watchers.add(watcher);
+    return watcher;
+  }
+
+  boolean mayExpire(String path) {
+    return path.equals(TreeModel.WATCHED) && treeFeedBytes > 0;
+  }
+
+  /** Checks an event as it arrives. */
+  void delivered(Watcher watcher, FeedEvent event) {
+    List<FeedEvent> earlier = watcher.replayed.changes;
+    long last = earlier.isEmpty() ? 0 : earlier.get(earlier.size() - 1).next();
+    model.require(
+        event.kind() == FeedEvent.Kind.EXISTING
+            || (watcher == complete ? event.next() == last + 1 : event.next() > last),
+        event,
+        "follows event",
+        last);
+    for (String path :
+        event.from().isEmpty() ? List.of(event.path()) : List.of(event.path(), event.from())) {
+      model.require(
+          path.startsWith(watcher.path + "/") || path.equals(watcher.path),
+          event,
+          "is outside",
+          watcher.path);
+      model.require(
+          watcher != ordinaryUser || tree.everVisible.contains(path),
+          event,
+          "reveals a hidden path");
+    }
+  }
+
+  @Override
+  public void check(SimClient client) {
+    super.check(client);
+    for (Watcher each : watchers) {
+      each.catchUp(run);
+      if (each.path.equals(TreeModel.WATCHED)) {
+        checkDirectories(each);
+      } else {
+        checkFiles(each);
+      }
+    }
+    checkEdits(Objects.requireNonNull(complete).replayed);
+  }
+
+  private void checkDirectories(Watcher watcher) {
+    Predicate<String> visible =
+        path ->
+            path.startsWith(watcher.path + "/")
+                && (watcher != ordinaryUser || tree.isVisible(path));
+    List<String> expected = tree.modes.keySet().stream().filter(visible).toList();
+    List<String> replayed = watcher.replayed.entries.keySet().stream().filter(visible).toList();
+    model.require(replayed.equals(expected), "the feed gives", replayed, "instead of", expected);
+  }
+
+  private void checkFiles(Watcher watcher) {
+    Map<String, String> expected = new TreeMap<>();
+    model
+        .byPath
+        .subMap(watcher.path + "/", watcher.path + "0")
+        .forEach((path, file) -> expected.put(path, describe(file.firstOffset, file.finished)));
+    Map<String, String> replayed = new TreeMap<>();
+    watcher.replayed.entries.forEach(
+        (path, entry) -> {
+          if (!path.matches(".*/(plain|quota|[0-9]+)")) {
+            replayed.put(path, describe(entry.firstOffset(), entry.finished()));
+          }
+        });
+    model.require(replayed.equals(expected), "the feed gives", replayed, "instead of", expected);
+  }
+
+  private static String describe(long firstOffset, boolean finished) {
+    return "from " + firstOffset + (finished ? ", finished" : "");
+  }
+
+  /** Checks that the watcher of all events has got each truncation and each commit once. */
+  private void checkEdits(ReplayedTree replayed) {
+    replayed.entries.forEach(
+        (path, entry) -> {
+          ModelFile file = model.byPath.get(path);
+          List<Long> cuts =
+              subjects(replayed, FeedEvent.Kind.TRUNCATE)
+                  .filter(each -> each.file().equals(entry.file()))
+                  .map(FeedEvent.Subject::offset)
+                  .toList();
+          model.require(
+              file == null || cuts.equals(file.cuts), "the feed truncates", path, "at", cuts);
+        });
+    List<List<Long>> expected =
+        commits.stream()
+            .flatMap(
+                each ->
+                    each.parts().stream()
+                        .map(
+                            part ->
+                                List.of(
+                                    each.id(),
+                                    part.target().value(),
+                                    part.offset(),
+                                    part.length())))
+            .toList();
+    List<List<Long>> got =
+        subjects(replayed, FeedEvent.Kind.COMMIT)
+            .map(
+                each ->
+                    List.of(each.transaction(), each.file().value(), each.offset(), each.length()))
+            .toList();
+    model.require(got.equals(expected), "the feed has the commits", got, "instead of", expected);
+  }
+
+  private static Stream<FeedEvent.Subject> subjects(ReplayedTree replayed, FeedEvent.Kind kind) {
+    return replayed.changes.stream().filter(each -> each.kind() == kind).map(FeedEvent::subject);
+  }
+}

@@ -1,0 +1,184 @@
+package io.oncefs.master.core.feed;
+
+import io.oncefs.master.core.access.PermissionIndex;
+import io.oncefs.master.core.feed.FeedIndex.EventKey;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.model.EventRow;
+import io.oncefs.master.model.EventRow.Guard;
+import io.oncefs.master.model.EventRow.Place;
+import io.oncefs.master.model.FeedRow;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FeedEvent.Kind;
+import io.oncefs.protocol.FeedEvent.Subject;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.security.Permission;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the events of one log entry to every feed above the files that it changes. A row that is
+ * passed in must lie in a directory that has a path.
+ */
+public final class EventRecorder {
+  /** The bits of a mode that let everybody list a directory. */
+  private static final int PUBLIC = 0b101_101_101;
+
+  private final TableSource tables;
+  private final FeedIndex feeds;
+  private final PermissionIndex permissions;
+  private final Stamp now;
+
+  private EventRecorder(TableSource tables, Stamp now) {
+    this.tables = tables;
+    this.feeds = new FeedIndex(tables::table);
+    this.permissions = new PermissionIndex(tables::table);
+    this.now = now;
+  }
+
+  /** Returns null if the cluster has no feed. */
+  public static @Nullable EventRecorder ifNeeded(TableSource tables, Stamp now) {
+    return Counters.read(tables::table, Counter.FEEDS) == 0 ? null : new EventRecorder(tables, now);
+  }
+
+  /** Describes a row with its readable, sealed bytes. */
+  static Subject subject(FileRow row, long millis) {
+    long first = row.edits().firstOffset();
+    boolean finished = !row.directory() && row.edits().access() != FileStatus.Access.WRITABLE;
+    return new Subject(
+        row.id(), row.directory(), finished, first, row.sealedLength() - first, millis, 0);
+  }
+
+  private Subject subject(FileRow row) {
+    return subject(row, now.wallMillis());
+  }
+
+  /** Records that a row was created, published or deleted. */
+  public void addedOrDeleted(Kind kind, FileRow row) {
+    add(kind, subject(row), places(row, false), Map.of(), null);
+  }
+
+  /**
+   * Records a move.
+   *
+   * @param before null if the row had no path
+   */
+  public void moved(@Nullable FileRow before, FileRow after) {
+    add(
+        Kind.RENAME,
+        subject(after),
+        places(after, false),
+        before == null ? Map.of() : places(before, false),
+        null);
+  }
+
+  /** Records how the bytes of a file were edited, if they were. */
+  public void edited(FileRow before, FileRow after) {
+    long end = after.sealedLength();
+    if (end < before.sealedLength()) {
+      changed(Kind.TRUNCATE, after, subject(after).between(end, before.sealedLength()));
+    } else if (end > before.sealedLength()) {
+      changed(Kind.CONCAT, after, subject(after).between(before.sealedLength(), end));
+    }
+    if (after.edits().firstOffset() > before.edits().firstOffset()) {
+      changed(
+          Kind.TRIM,
+          after,
+          subject(after).between(before.edits().firstOffset(), after.edits().firstOffset()));
+    }
+    if (after.edits().access() != before.edits().access()) {
+      changed(Kind.FINISH, after, subject(after));
+    }
+  }
+
+  /** Records each part of a committed transaction that has bytes. */
+  public void committed(TransactionStatus transaction) {
+    for (TransactionStatus.Part each : transaction.parts()) {
+      if (each.length() > 0) {
+        FileRow file = permissions.tree().existing(each.target());
+        changed(
+            Kind.COMMIT,
+            file,
+            subject(file)
+                .between(each.offset(), each.offset() + each.length())
+                .in(transaction.id()));
+      }
+    }
+  }
+
+  public void propertiesChanged(FileRow row) {
+    changed(Kind.PROPERTIES, row, subject(row));
+  }
+
+  public void permissionsChanged(FileRow row, Permission before) {
+    add(Kind.PERMISSIONS, subject(row), places(row, true), Map.of(), before);
+  }
+
+  private void changed(Kind kind, FileRow row, Subject subject) {
+    add(kind, subject, places(row, true), Map.of(), null);
+  }
+
+  private void add(
+      Kind kind,
+      Subject subject,
+      Map<Long, Place> places,
+      Map<Long, Place> origins,
+      @Nullable Permission permissionBefore) {
+    Set<Long> ids = new TreeSet<>(places.keySet());
+    ids.addAll(origins.keySet());
+    for (long id : ids) {
+      FeedRow feed = Objects.requireNonNull(feeds.active(id));
+      EventRow event =
+          new EventRow(
+              kind,
+              subject,
+              places.get(id),
+              origins.get(id),
+              permissionBefore,
+              now.clusterTimeMillis());
+      tables.table(FeedIndex.EVENTS).put(new EventKey(id, feed.end().number()), event);
+      tables.table(FeedIndex.FEEDS).put(id, feed.withLast(event));
+    }
+  }
+
+  /**
+   * Returns the place of a row in each feed above it, by the id of the feed.
+   *
+   * @param ownFeed whether a feed of the row itself counts too
+   */
+  private Map<Long, Place> places(FileRow row, boolean ownFeed) {
+    List<FileRow> lineage = permissions.tree().lineage(row);
+    Map<Long, Place> places = new HashMap<>();
+    for (int top = ownFeed && row.directory() ? 0 : 1; top < lineage.size(); top++) {
+      FeedRow feed = feeds.of(lineage.get(top).id());
+      if (feed != null) {
+        places.put(feed.id(), place(lineage, top));
+      }
+    }
+    return places;
+  }
+
+  private Place place(List<FileRow> lineage, int top) {
+    StringBuilder path = new StringBuilder();
+    for (int i = top - 1; i >= 0; i--) {
+      path.append('/').append(lineage.get(i).name());
+    }
+    List<Guard> guards = new ArrayList<>();
+    for (int i = 1; i < lineage.size(); i++) {
+      Permission permission = permissions.of(lineage.get(i));
+      if ((permission.mode() & PUBLIC) != PUBLIC) {
+        guards.add(new Guard(top - i, permission));
+      }
+    }
+    return new Place(path.toString(), guards);
+  }
+}

@@ -1,0 +1,106 @@
+package io.oncefs.master.core.operations;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.access.PermissionIndex;
+import io.oncefs.master.core.feed.EventRecorder;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.protocol.FeedEvent.Kind;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.Change;
+import io.oncefs.protocol.security.Permission;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the events of a change by comparing the paths that it names before and after it. */
+final class ChangeEvents {
+  private static final Set<Class<?>> OF_PROPERTIES =
+      Set.of(
+          MasterRequest.Touch.class,
+          FileChange.SetModified.class,
+          FileChange.SetAttributes.class,
+          FileChange.SetReplication.class,
+          FileChange.SetRetention.class,
+          FileChange.SetPolicy.class,
+          FileChange.SetQuota.class);
+
+  private final Change change;
+  private final OperationContext context;
+  private final EventRecorder recorder;
+  private final List<PathWalk> before;
+  private final @Nullable Permission permissionBefore;
+
+  /** Looks up the paths. Call it before the change is applied. */
+  ChangeEvents(
+      Change change, List<String> paths, OperationContext context, EventRecorder recorder) {
+    this.change = change;
+    this.context = context;
+    this.recorder = recorder;
+    this.before = paths.stream().distinct().map(context::walk).toList();
+    this.permissionBefore =
+        change instanceof FileChange.SetPermission
+            ? new PermissionIndex(context.namespace().tables()::table).of(before.get(0).deepest())
+            : null;
+  }
+
+  /**
+   * Records the events of the applied change. Deletions come first, so that no event names a path
+   * that is taken.
+   */
+  void record() {
+    Map<FileId, FileRow> rowsBefore = new LinkedHashMap<>();
+    before.stream()
+        .map(PathWalk::found)
+        .filter(Objects::nonNull)
+        .forEach(each -> rowsBefore.put(each.id(), each));
+    FileTree tree = context.namespace().tree();
+    for (FileRow each : rowsBefore.values()) {
+      if (tree.pathOf(each.id()) == null) {
+        recorder.addedOrDeleted(Kind.DELETE, each);
+      }
+    }
+    for (PathWalk earlier : before) {
+      FileRow row = tree.walk(earlier.path()).found();
+      if (row == null) {
+        continue;
+      }
+      FileRow old = rowsBefore.get(row.id());
+      if (old == null) {
+        added(row, earlier);
+      } else if (old.equals(earlier.found())) {
+        stayed(old, row);
+      } else {
+        recorder.moved(old, row);
+      }
+    }
+  }
+
+  private void added(FileRow row, PathWalk earlier) {
+    if (change instanceof MasterRequest.Undelete || change instanceof FileChange.CreateSnapshot) {
+      recorder.moved(null, row);
+      return;
+    }
+    List<FileRow> lineage = context.namespace().tree().lineage(row);
+    for (int above = earlier.path().names().size() - earlier.depth() - 1; above > 0; above--) {
+      recorder.addedOrDeleted(Kind.CREATE, lineage.get(above));
+    }
+    boolean hasContent = change instanceof FileChange.PutFile || change instanceof FileChange.Clone;
+    recorder.addedOrDeleted(hasContent ? Kind.PUBLISH : Kind.CREATE, row);
+  }
+
+  private void stayed(FileRow old, FileRow row) {
+    if (permissionBefore != null) {
+      recorder.permissionsChanged(row, permissionBefore);
+    } else if (OF_PROPERTIES.contains(change.getClass())) {
+      recorder.propertiesChanged(row);
+    } else {
+      recorder.edited(old, row);
+    }
+  }
+}

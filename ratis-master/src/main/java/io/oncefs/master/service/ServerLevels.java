@@ -156,7 +156,8 @@ final class ServerLevels {
     ServerList registered = views.read(views::serverList);
     // Stripes prove that the cluster was at level 6 before the restore. Waiting for a lost server
     // would keep them unreadable.
-    boolean reachedBefore = FeatureLevel.V6.includes(level) && hasRestoredStripes.getAsBoolean();
+    // Every release that can write stripes supports the levels up to this one.
+    boolean reachedBefore = FeatureLevel.V7.includes(level) && hasRestoredStripes.getAsBoolean();
     for (ServerRow each : registered.servers()) {
       if (registered.adminState(each.store()).state() == AdminState.LEFT) {
         continue;

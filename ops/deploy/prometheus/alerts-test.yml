@@ -263,6 +263,38 @@ tests:
               runbook: ops/docs/monitoring.md#oncefstransactionstuck
       - {alertname: OnceFSTransactionStuck, eval_time: 60m, exp_alerts: []}
 
+  - name: MirrorBehind
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_mirror_lag_seconds{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 400x40 2x40
+    alert_rule_test:
+      - {alertname: OnceFSMirrorBehind, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSMirrorBehind
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: A mirror is more than five minutes behind its source.
+              runbook: ops/docs/monitoring.md#oncefsmirrorbehind
+      - {alertname: OnceFSMirrorBehind, eval_time: 80m, exp_alerts: []}
+
+  - name: MirrorSkipped
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_mirror_skipped_bytes{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 0x5 100x80
+    alert_rule_test:
+      - {alertname: OnceFSMirrorSkipped, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSMirrorSkipped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: A mirror has skipped bytes that its source had dropped.
+              runbook: ops/docs/monitoring.md#oncefsmirrorskipped
+      - {alertname: OnceFSMirrorSkipped, eval_time: 80m, exp_alerts: []}
+
   - name: TierFailing
     interval: 1m
     input_series:

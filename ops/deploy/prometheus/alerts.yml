@@ -118,6 +118,24 @@ groups:
           summary: "A prepared transaction waits for its decision."
           runbook: ops/docs/monitoring.md#oncefstransactionstuck
 
+      - alert: OnceFSMirrorBehind
+        expr: min by (cluster) (oncefs_master_mirror_lag_seconds) > 300
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A mirror is more than five minutes behind its source."
+          runbook: ops/docs/monitoring.md#oncefsmirrorbehind
+
+      - alert: OnceFSMirrorSkipped
+        expr: max by (cluster) (delta(oncefs_master_mirror_skipped_bytes[1h])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A mirror has skipped bytes that its source had dropped."
+          runbook: ops/docs/monitoring.md#oncefsmirrorskipped
+
       - alert: OnceFSTierFailing
         expr: max by (cluster) (oncefs_master_tiers_failing) > 0
         for: 10m

@@ -82,6 +82,7 @@ public final class ChunkCore {
         || request instanceof CloseWriter
         || request instanceof ReturnTurn
         || request instanceof PrepareParts
+        || request instanceof ChunkRequest.Replay
         || request instanceof RemoveWriter
         || request instanceof ListWriters) {
       onWriter(request, answer, now, effects);

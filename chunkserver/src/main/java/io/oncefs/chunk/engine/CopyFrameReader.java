@@ -40,7 +40,12 @@ public final class CopyFrameReader {
   /** Returns the requested batches, or null if the store does not have them. */
   public static @Nullable Batches next(ChunkStore store, FetchBatches request)
       throws ReadFailed, StoreDamaged {
-    long end = request.sealedAt().lsn();
+    return next(store, request, request.sealedAt().lsn());
+  }
+
+  /** Like the other method, for the batches below an LSN. */
+  static @Nullable Batches next(ChunkStore store, FetchBatches request, long end)
+      throws ReadFailed, StoreDamaged {
     if (request.fromLsn() >= end) {
       return null;
     }

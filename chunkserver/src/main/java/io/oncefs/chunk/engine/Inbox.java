@@ -132,6 +132,9 @@ final class Inbox {
       }
     } else if (request instanceof StoreSealed store) {
       bytes += store.bytes().length();
+    } else if (request instanceof ChunkRequest.Replay replay) {
+      bytes +=
+          replay.batch().payload().length() + (long) RECORD_BYTES * replay.batch().records().size();
     } else if (request instanceof PrepareParts parts) {
       bytes += parts.bytes().length();
     } else if (request instanceof Prepare prepare && prepare.content() instanceof Batch batch) {

@@ -169,13 +169,16 @@ final class ReadExecutor {
     onLoop(request.chunk(), answer, () -> ReplicaPage.of(store, request, effectSink));
   }
 
-  /** Reads some batches of a sealed chunk for a copy. */
+  /** Reads some committed batches for a copy or a mirror. */
   void batches(FetchBatches request, Consumer<ChunkReply> answer) {
     onLoop(
         request.chunk(),
         answer,
         () -> {
           ReplicaView view = viewOf(request.chunk());
+          if (request.sealedAt().equals(Position.ZERO)) {
+            return committedBatches(request, view);
+          }
           ChunkReply frame =
               view == null
                       || view.diverged()
@@ -185,6 +188,17 @@ final class ReadExecutor {
                   : CopyFrameReader.next(store, request);
           return frame == null ? notHere(request.chunk()) : frame;
         });
+  }
+
+  private ChunkReply committedBatches(FetchBatches request, @Nullable ReplicaView view)
+      throws ReadFailed, StoreDamaged {
+    if (view == null || view.diverged() || view.isCopying()) {
+      return notHere(request.chunk());
+    }
+    ChunkReply frame =
+        CopyFrameReader.next(
+            store, request, view.isSealed() ? view.prepared().lsn() : view.committed());
+    return frame == null ? new ChunkReply.Done() : frame;
   }
 
   /** Computes the writer table at a chunk's seal, which must be durable. */

@@ -83,6 +83,7 @@ public final class OnceFs implements AutoCloseable {
   private final SnapshotClient snapshots;
   private final UsageClient usage;
   private final FeedClient feeds;
+  private final MirrorClient mirrors;
   private final Transactions transactions;
   private final List<AutoCloseable> resources;
 
@@ -108,6 +109,7 @@ public final class OnceFs implements AutoCloseable {
     this.snapshots = new SnapshotClient(session, namespace);
     this.usage = new UsageClient(session);
     this.feeds = new FeedClient(session, host.clock());
+    this.mirrors = new MirrorClient(host, session);
     this.transactions = new Transactions(session, namespace, appenders);
     this.resources = resources;
   }
@@ -725,6 +727,43 @@ public final class OnceFs implements AutoCloseable {
    */
   public List<FeedInfo> feeds() throws OnceFsException {
     return feeds.list();
+  }
+
+  /**
+   * Starts to mirror a directory tree of another cluster into this one, in the background. If the
+   * path is such a mirror already, this continues it, or waits to take over from another process.
+   * Both clients must have an administrator's certificate on a secure cluster. {@link
+   * Mirror#awaitPromotion} reports failures.
+   *
+   * @param path must be missing or empty for a new mirror. It is read-only until it is {@linkplain
+   *     #promoteMirror promoted}.
+   * @param bytesPerSecond the most file content to copy; 0 for no limit
+   */
+  public Mirror mirrorFrom(OnceFs source, String sourcePath, String path, long bytesPerSecond)
+      throws OnceFsException {
+    return mirrors.start(source.session, sourcePath, path, bytesPerSecond);
+  }
+
+  /**
+   * Lists the mirrors into this cluster, sorted by path.
+   *
+   * @throws PermissionDenied if the caller is not an administrator
+   */
+  public List<MirrorInfo> mirrors() throws OnceFsException {
+    return mirrors.list();
+  }
+
+  /**
+   * Ends a mirror for good, and makes its tree writable. The source is not contacted. Promoting it
+   * again does nothing.
+   *
+   * @param force whether to promote it although its first copy is incomplete
+   * @throws NotFound if the path is not the directory of a mirror
+   * @throws PreconditionFailed if the first copy is incomplete and {@code force} is not set
+   * @throws PermissionDenied if the caller is not an administrator
+   */
+  public void promoteMirror(String path, boolean force) throws OnceFsException {
+    mirrors.promote(path, force);
   }
 
   /**

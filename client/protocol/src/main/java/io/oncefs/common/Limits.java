@@ -115,6 +115,12 @@ public final class Limits {
   /** The change feeds of a cluster. */
   public static final int FEEDS_MAX = 256;
 
+  /** The mirrors into a cluster that are not promoted. */
+  public static final int MIRRORS_MAX = 256;
+
+  /** The steps of one change to a mirror. */
+  public static final int MIRROR_STEPS_MAX = 4_096;
+
   /** How long a master waits for the next event of a feed before it answers without one. */
   public static final long FEED_WAIT_MILLIS_MAX = 10_000;
 

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     file
  * @param recordBytesMax the size of the largest record that the file accepts, if a quota has made
  *     the capacity smaller than that; otherwise 0. Only the primary needs it, and it is not stored.
+ * @param mirrorVersion 0 unless the chunk is the tail of a copy in a mirror. It then accepts only a
+ *     {@link ChunkRequest.Replay} with this version. It is not stored either.
  */
 public record ChunkDescription(
     ChunkId chunk,
@@ -26,10 +28,22 @@ public record ChunkDescription(
     long capacity,
     List<ReplicaLocation> replicas,
     @Nullable Predecessor predecessor,
-    int recordBytesMax) {
-
+    int recordBytesMax,
+    long mirrorVersion) {
   public ChunkDescription {
     replicas = List.copyOf(replicas);
+  }
+
+  /** Describes a chunk that is not in a mirror. */
+  public ChunkDescription(
+      ChunkId chunk,
+      FileId file,
+      long start,
+      long capacity,
+      List<ReplicaLocation> replicas,
+      @Nullable Predecessor predecessor,
+      int recordBytesMax) {
+    this(chunk, file, start, capacity, replicas, predecessor, recordBytesMax, 0);
   }
 
   /**

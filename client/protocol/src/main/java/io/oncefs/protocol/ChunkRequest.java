@@ -6,6 +6,7 @@ import static io.oncefs.protocol.CallContext.Role.CLIENT;
 import static io.oncefs.protocol.CallContext.Role.MASTER;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
@@ -89,6 +90,30 @@ public sealed interface ChunkRequest {
    */
   record AppendRecord(long sequence, Slice bytes, int crc32c, long ifLength) {
     public static final long ANY_LENGTH = -1;
+  }
+
+  /**
+   * Asks the primary of a mirror's tail to append records of the source file, each at its offset.
+   * What the file has already is skipped, so the request is idempotent. The reply is {@code Done}.
+   *
+   * @param version must be the chunk's {@link ChunkDescription#mirrorVersion}
+   * @param batch records of the kinds {@code APPEND}, {@code REFUSED} and {@code EXPIRE_WRITER}. An
+   *     append without bytes only raises its writer's sequence.
+   */
+  @SentBy(ADMIN)
+  record Replay(ChunkId chunk, long version, Batch batch) implements ChunkRequest {
+    /** The reserved id under which bytes without a named writer are stored. */
+    public static final WriterId UNNAMED = WriterId.random(new Id128(0x6d69_7272_6f72_0000L, 0));
+
+    /** Returns the version of a copy that has followed this many truncations of its source. */
+    public static long versionAfter(long truncations) {
+      return truncations + 1;
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.APPEND;
+    }
   }
 
   /**
@@ -350,11 +375,13 @@ public sealed interface ChunkRequest {
   /**
    * Asks a valid replica for the batches of a sealed chunk from an LSN on, in order to copy it.
    *
-   * @param sealedAt the chunk's decided end, at which the replica must be sealed
+   * @param sealedAt the chunk's decided end, at which the replica must be sealed. From feature
+   *     level 8 on, {@link Position#ZERO} asks for the committed batches of an open chunk; the
+   *     reply is {@code Done} if there are no further ones.
    * @param maxBytes the payload limit, up to {@link io.oncefs.common.Limits#READ_BYTES_MAX}. A
    *     single batch may exceed it.
    */
-  @SentBy(CHUNKSERVER)
+  @SentBy({CHUNKSERVER, ADMIN})
   record FetchBatches(ChunkId chunk, Position sealedAt, long fromLsn, int maxBytes)
       implements ChunkRequest {
     @Override

@@ -20,11 +20,13 @@ public enum FeatureLevel {
   V5,
   /** Adds erasure coding. */
   V6,
-  /** Adds change feeds. The newest level of version 0.2.0. */
-  V7;
+  /** Adds change feeds. */
+  V7,
+  /** Adds mirrors. The newest level of version 0.2.0. */
+  V8;
 
   /** The newest level that this build supports. */
-  public static final FeatureLevel LATEST = V7;
+  public static final FeatureLevel LATEST = V8;
 
   /** What a server of version 0.1.0 reports as its newest level. */
   public static final int NOT_REPORTED = 0;

@@ -1,6 +1,7 @@
 package io.oncefs.protocol;
 
 import io.oncefs.common.FileId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event of a change feed, as one reader may see it. ops/docs/feed.md describes the kinds and
@@ -9,9 +10,41 @@ import io.oncefs.common.FileId;
  * @param next the number of the position after it
  * @param from the previous path for {@code RENAME}; otherwise empty
  * @param unlisted whether it is about a directory whose entries the reader may not know
+ * @param detail null unless the reader has asked for it
  */
 public record FeedEvent(
-    Kind kind, long next, String path, String from, Subject subject, boolean unlisted) {
+    Kind kind,
+    long next,
+    String path,
+    String from,
+    Subject subject,
+    boolean unlisted,
+    @Nullable Detail detail) {
+  /** Creates an event without details. */
+  public FeedEvent(
+      Kind kind, long next, String path, String from, Subject subject, boolean unlisted) {
+    this(kind, next, path, from, subject, unlisted, null);
+  }
+
+  /** Returns this event with details. */
+  public FeedEvent with(@Nullable Detail newDetail) {
+    return new FeedEvent(kind, next, path, from, subject, unlisted, newDetail);
+  }
+
+  /**
+   * What a mirror needs to know about an event.
+   *
+   * @param truncations how often the file had been truncated after the event
+   * @param commit null except for a {@code COMMIT} of a named transaction
+   * @param state null unless the event gives the entry a path or changes its properties
+   */
+  public record Detail(long truncations, @Nullable NamedCommit commit, @Nullable EntryState state) {
+    /** Returns its approximate encoded size. Stored totals of feeds depend on this formula. */
+    public long bytes() {
+      return (commit == null ? 0 : commit.name().length()) + (state == null ? 0 : state.bytes());
+    }
+  }
+
   /** What has happened. */
   public enum Kind {
     EXISTING,
@@ -27,7 +60,9 @@ public record FeedEvent(
     CONCAT,
     COMMIT,
     PROPERTIES,
-    PERMISSIONS
+    PERMISSIONS,
+    /** A new tail was opened. Only a reader of details gets this event. */
+    OPEN
   }
 
   /**

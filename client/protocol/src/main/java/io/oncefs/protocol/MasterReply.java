@@ -294,6 +294,27 @@ public sealed interface MasterReply {
   /** A directory that has a change feed, with the events that are kept now. */
   record FeedEntry(String path, FileProperties.Retention retention, long events, long bytes) {}
 
+  /** Answers {@code ListMirrors}. */
+  record Mirrors(List<MirrorStatus> mirrors) implements MasterReply {
+    public Mirrors {
+      mirrors = List.copyOf(mirrors);
+    }
+  }
+
+  /** Answers {@code ListCopies}. A page that is not full is the last one. */
+  record Copies(List<MirrorCopy> copies) implements MasterReply {
+    public Copies {
+      copies = List.copyOf(copies);
+    }
+  }
+
+  /** Answers {@code ListCommits}. Any page may be empty, and {@code next} is empty on the last. */
+  record Commits(List<NamedCommit> commits, String next) implements MasterReply {
+    public Commits {
+      commits = List.copyOf(commits);
+    }
+  }
+
   /** Answers {@code LocateImage}. */
   record Image(ImageLocation location) implements MasterReply {}
 

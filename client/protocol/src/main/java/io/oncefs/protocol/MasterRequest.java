@@ -32,7 +32,8 @@ public sealed interface MasterRequest {
           FileChange,
           TransactionChange,
           SecurityChange,
-          TierChange {
+          TierChange,
+          MirrorChange {
     RequestId request();
 
     /** Returns the feature level that a cluster needs to log this change. */
@@ -442,6 +443,7 @@ public sealed interface MasterRequest {
    * @param listing null to list nothing
    * @param max the most events to examine, and the most entries to list
    * @param waitMillis how long to wait if there is nothing to report
+   * @param detailed whether to include what a mirror needs, which only administrators may ask for
    */
   @SentBy(CLIENT)
   record ReadFeed(
@@ -449,12 +451,53 @@ public sealed interface MasterRequest {
       @Nullable FeedPosition from,
       @Nullable FeedListing listing,
       int max,
-      long waitMillis)
-      implements Query {}
+      long waitMillis,
+      boolean detailed)
+      implements Query {
+    /** Creates the request of an ordinary watcher. */
+    public ReadFeed(
+        String path,
+        @Nullable FeedPosition from,
+        @Nullable FeedListing listing,
+        int max,
+        long waitMillis) {
+      this(path, from, listing, max, waitMillis, false);
+    }
+  }
 
   /** Lists the change feeds. */
   @SentBy(ADMIN)
   record ListFeeds() implements Query {}
+
+  /**
+   * Lists the mirrors into this cluster.
+   *
+   * @param path the directory of the one to list; empty for all
+   */
+  @SentBy(ADMIN)
+  record ListMirrors(String path) implements Query {}
+
+  /**
+   * Reads copies in the mirror at a path.
+   *
+   * @param sources the files whose copies to find; empty for a page of the active copies
+   * @param startAfter the id of the last source of the previous page; 0 for the first page
+   */
+  @SentBy(ADMIN)
+  record ListCopies(String path, List<FileId> sources, long startAfter) implements Query {
+    public ListCopies {
+      sources = List.copyOf(sources);
+    }
+  }
+
+  /**
+   * Lists the transaction names whose last commit may concern the tree at a path.
+   *
+   * @param startAfter {@link MasterReply.Commits#next} of the previous page; empty for the first
+   *     page
+   */
+  @SentBy(ADMIN)
+  record ListCommits(String path, String startAfter) implements Query {}
 
   /** Reads where the image of a chunk is. */
   @SentBy({CHUNKSERVER, ADMIN})

@@ -113,6 +113,7 @@ public final class SampleMessages {
     all.add(new ChunkRequest.Read(CHUNK, 0, 0, 0, 0));
     all.add(new ChunkRequest.Read(LAST_CHUNK, MAX_LONG, Limits.READ_BYTES_MAX, MAX_LONG, MAX_INT));
     all.add(new ChunkRequest.FetchBatches(CHUNK, FAR, 0, 1));
+    all.add(SampleMirrorMessages.replay());
     all.add(new ChunkRequest.FetchBatches(CHUNK, FAR, MAX_LONG, Limits.READ_BYTES_MAX));
     all.add(new ChunkRequest.Verify(CHUNK, FAR));
     all.add(new ChunkRequest.ListReplicas(LAST_CHUNK, Limits.PAGE_MAX));
@@ -200,6 +201,7 @@ public final class SampleMessages {
     all.addAll(SampleSecurityMessages.requests());
     all.addAll(SampleTierMessages.requests());
     all.addAll(SampleFeedMessages.requests());
+    all.addAll(SampleMirrorMessages.requests());
     all.add(new MasterRequest.CreateFile(zero, "", FileOptions.DEFAULT, false, true));
     all.add(new MasterRequest.MakeDirectory(REQUEST, "/a/b", true));
     all.add(new MasterRequest.Rename(REQUEST, "/a", LONGEST_PATH, false));
@@ -275,6 +277,7 @@ public final class SampleMessages {
     all.addAll(SampleSecurityMessages.replies());
     all.addAll(SampleTierMessages.replies());
     all.addAll(SampleFeedMessages.replies());
+    all.addAll(SampleMirrorMessages.replies());
     all.add(new MasterReply.Status(ROOT));
     all.add(new MasterReply.Status(STATUS));
     all.add(new MasterReply.Deleted(MAX_LONG));

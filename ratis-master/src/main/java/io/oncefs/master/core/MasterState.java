@@ -8,7 +8,9 @@ import io.oncefs.master.core.chunks.ChunkRows;
 import io.oncefs.master.core.chunks.ReplicaCommands;
 import io.oncefs.master.core.chunks.Seals;
 import io.oncefs.master.core.chunks.Tails;
+import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.feed.Feeds;
+import io.oncefs.master.core.mirror.Mirrors;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.operations.OperationContext;
@@ -30,10 +32,12 @@ import io.oncefs.master.model.Stamp;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies logged commands, which is the only way that the tables change. The effect of a command
@@ -54,6 +58,7 @@ public final class MasterState {
   private final Registration registration;
   private final Transactions transactions;
   private final Feeds feeds;
+  private final Mirrors mirrors;
   private final Consumer<LoggedDecision> onDecision;
 
   public MasterState(TableStore store) {
@@ -80,6 +85,7 @@ public final class MasterState {
     this.registration = new Registration(tables, counters);
     this.feeds = new Feeds(tables);
     this.transactions = new Transactions(tables, operations, onDecision);
+    this.mirrors = new Mirrors(operations, transactions);
   }
 
   /** Applies an encoded command. This method is the log's {@code CommandApplier}. */
@@ -170,6 +176,9 @@ public final class MasterState {
     @Override
     public Result change(Command.Change command) {
       Stamp now = new Stamp(nowMillis, clusterTimeMillis);
+      if (command.change() instanceof MirrorChange mirror) {
+        return mirrors.apply(mirror, now);
+      }
       return command.change() instanceof TransactionChange step
           ? transactions.apply(step, command.user(), now)
           : NamespaceOperations.apply(command.change(), command.user(), operations, now);
@@ -207,7 +216,20 @@ public final class MasterState {
 
     @Override
     public Result openTail(Command.OpenTail command) {
-      return tails.openTail(command);
+      Result result = tails.openTail(command);
+      recordIfOpened(result);
+      return result;
+    }
+
+    /** Tells mirrors that a file may grow, so that they need not poll idle files. */
+    private void recordIfOpened(@Nullable Result result) {
+      if (result instanceof Result.Tail tail && tail.opened()) {
+        EventRecorder events =
+            EventRecorder.ifNeeded(namespace.tables(), new Stamp(nowMillis, clusterTimeMillis));
+        if (events != null) {
+          events.opened(tail.chunk().description().file());
+        }
+      }
     }
 
     @Override
@@ -216,6 +238,7 @@ public final class MasterState {
       if (result instanceof Result.Decided decided && decided.first()) {
         onDecision.accept(LoggedDecision.of(decided.chunk(), nowMillis));
       }
+      recordIfOpened(result instanceof Result.Decided decided ? decided.nextTail() : null);
       return result;
     }
 

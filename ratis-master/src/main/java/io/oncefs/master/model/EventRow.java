@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param place null for a move out of the feed's tree
  * @param from where a move began; null for other events, and for a move into the tree
  * @param permissionBefore null except for {@code PERMISSIONS}
+ * @param detail null unless the feed records details
  */
 public record EventRow(
     FeedEvent.Kind kind,
@@ -22,7 +23,8 @@ public record EventRow(
     @Nullable Place place,
     @Nullable Place from,
     @Nullable Permission permissionBefore,
-    long clusterTimeMillis) {
+    long clusterTimeMillis,
+    FeedEvent.@Nullable Detail detail) {
   private static final int FIXED_BYTES = 64;
   private static final int GUARD_BYTES = 16;
 
@@ -58,6 +60,9 @@ public record EventRow(
    * Returns the size that counts against the feed's limit. Stored totals depend on this formula.
    */
   public long bytes() {
-    return FIXED_BYTES + (place == null ? 0 : place.bytes()) + (from == null ? 0 : from.bytes());
+    return FIXED_BYTES
+        + (place == null ? 0 : place.bytes())
+        + (from == null ? 0 : from.bytes())
+        + (detail == null ? 0 : detail.bytes());
   }
 }

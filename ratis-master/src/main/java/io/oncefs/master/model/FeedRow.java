@@ -11,6 +11,7 @@ import io.oncefs.protocol.FileProperties.Retention;
  * @param first the number of its oldest event, or that of {@code end} if it has none
  * @param bytes the size of its events
  * @param retired whether it has ended, so that its events and then this row are to be deleted
+ * @param detailed whether it records what a mirror needs
  */
 public record FeedRow(
     FileId directory,
@@ -18,7 +19,8 @@ public record FeedRow(
     FeedPosition end,
     long first,
     long bytes,
-    boolean retired) {
+    boolean retired,
+    boolean detailed) {
   public long id() {
     return end.feed();
   }
@@ -29,19 +31,30 @@ public record FeedRow(
   }
 
   public FeedRow with(Retention newRetention) {
-    return new FeedRow(directory, newRetention, end, first, bytes, retired);
+    return new FeedRow(directory, newRetention, end, first, bytes, retired, detailed);
   }
 
   public FeedRow withLast(EventRow event) {
     return new FeedRow(
-        directory, retention, end.at(end.number() + 1), first, bytes + event.bytes(), retired);
+        directory,
+        retention,
+        end.at(end.number() + 1),
+        first,
+        bytes + event.bytes(),
+        retired,
+        detailed);
   }
 
   public FeedRow withoutFirst(EventRow event) {
-    return new FeedRow(directory, retention, end, first + 1, bytes - event.bytes(), retired);
+    return new FeedRow(
+        directory, retention, end, first + 1, bytes - event.bytes(), retired, detailed);
   }
 
   public FeedRow asRetired() {
-    return new FeedRow(directory, retention, end, first, bytes, true);
+    return new FeedRow(directory, retention, end, first, bytes, true, detailed);
+  }
+
+  public FeedRow asDetailed() {
+    return new FeedRow(directory, retention, end, first, bytes, retired, true);
   }
 }

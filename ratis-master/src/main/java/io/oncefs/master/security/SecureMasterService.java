@@ -14,6 +14,8 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorStep;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.SecurityChange.IssueToken;
 import io.oncefs.protocol.SecurityChange.RotateKey;
@@ -37,6 +39,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -227,6 +230,9 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
 
   /** The servers' own seals, heartbeats and repairs are in the ordinary log and the metrics. */
   private static boolean isMutation(CallContext caller, MasterRequest request) {
+    if (request instanceof MirrorChange mirror) {
+      return !mirror.steps().stream().allMatch(MirrorStep.Heartbeat.class::isInstance);
+    }
     return request instanceof MasterRequest.Change
         || request instanceof MasterRequest.AssignDuty
         || request instanceof MasterRequest.SwitchBalancing
@@ -243,6 +249,13 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
           + BearerToken.idOf(issue.hash())
           + (issue.admin() ? " with the admin role for " : " for ")
           + issue.user();
+    }
+    if (request instanceof MirrorChange mirror) {
+      return mirror.path()
+          + mirror.steps().stream()
+              .map(each -> " " + each.getClass().getSimpleName())
+              .distinct()
+              .collect(Collectors.joining());
     }
     if (request instanceof FileChange.SetPermission set) {
       return set.path()

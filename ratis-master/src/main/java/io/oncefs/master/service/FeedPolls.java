@@ -107,7 +107,13 @@ final class FeedPolls {
   private void repeat(Poll poll) {
     ReadFeed request = poll.request();
     ReadFeed again =
-        new ReadFeed(request.path(), poll.last().next(), request.listing(), request.max(), 0);
+        new ReadFeed(
+            request.path(),
+            poll.last().next(),
+            request.listing(),
+            request.max(),
+            0,
+            request.detailed());
     MasterReply reply = views.read(rows -> FeedQuery.answer(rows, again, poll.user()));
     if (reply instanceof FeedPage page && isIdle(request, page)) {
       hold(new Poll(request, page, poll.user(), poll.deadlineNanos(), poll.answer()));

@@ -360,7 +360,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
         leader.openChunks().underReplicated(),
         views.read(this::transactions),
         views.read(Counters::level),
-        proposer.isLeader() ? leader.tiering().status() : MasterReply.Tiers.NONE);
+        proposer.isLeader() ? leader.tiering().status() : MasterReply.Tiers.NONE,
+        views.read(rows -> MirrorSummary.of(rows, clock.wallMillis())));
   }
 
   private TransactionSummary transactions(RowSource rows) {

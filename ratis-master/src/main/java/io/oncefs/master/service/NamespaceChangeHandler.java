@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
+import io.oncefs.master.core.mirror.MirrorChecks;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.transactions.Transactions;
@@ -18,6 +19,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.SecurityChange;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TransactionChange;
@@ -77,6 +79,8 @@ final class NamespaceChangeHandler {
     String problem;
     if (request instanceof TransactionChange step) {
       problem = Transactions.problemWith(step);
+    } else if (request instanceof MirrorChange mirror) {
+      problem = MirrorChecks.problemWith(mirror);
     } else if (request instanceof SecurityChange && user == null) {
       problem = "tokens can be managed only over TLS; see oncefs.tls.dir";
     } else {

@@ -30,7 +30,8 @@ public record NodeStatus(
     long shortTails,
     TransactionSummary transactions,
     FeatureLevel featureLevel,
-    MasterReply.Tiers tiers) {
+    MasterReply.Tiers tiers,
+    MirrorSummary mirrors) {
   public NodeStatus {
     servers = List.copyOf(servers);
     seals = List.copyOf(seals);

@@ -64,6 +64,11 @@ final class StatusGauges {
         metrics, status, "tiers-failing", each -> sum(each, tier -> flag(!tier.error().isEmpty())));
     gauge(metrics, status, "replicated-bytes", each -> Math.max(0, each.tiers().replicatedBytes()));
     gauge(metrics, status, "feed-bytes", each -> each.counts().feedBytes());
+    gauge(metrics, status, "mirrors", each -> each.mirrors().count());
+    gauge(metrics, status, "mirrors-copying", each -> each.mirrors().copying());
+    gauge(metrics, status, "mirrors-failing", each -> each.mirrors().failing());
+    gauge(metrics, status, "mirror-lag-seconds", each -> each.mirrors().lagMillis() / 1_000);
+    gauge(metrics, status, "mirror-skipped-bytes", each -> each.mirrors().skippedBytes());
     gauge(metrics, status, "trashed", each -> each.counts().trashed());
     gauge(metrics, status, "copies-arriving", each -> each.counts().arrivingCopies());
     gauge(metrics, status, "deleted-trees", each -> each.counts().deletedTrees());

@@ -104,6 +104,16 @@ final class TableQueries {
       return locateImage(rows, locate.chunk());
     } else if (query instanceof MasterRequest.ListFeeds) {
       return new FeedIndex(rows).list();
+    } else if (query instanceof MasterRequest.ListMirrors list) {
+      return MirrorQueries.mirrors(rows, list);
+    } else if (query instanceof MasterRequest.ListCopies list) {
+      return atPath(rows, list.path(), row -> MirrorQueries.copies(rows, list));
+    } else if (query instanceof MasterRequest.ListCommits list) {
+      return atPath(
+          rows,
+          list.path(),
+          row ->
+              new TransactionIndex(rows).commitsIn(new FilePath(list.path()), list.startAfter()));
     } else if (query instanceof MasterRequest.ListTrash list) {
       return listTrash(rows, list);
     } else if (query instanceof MasterRequest.GetProperties get) {

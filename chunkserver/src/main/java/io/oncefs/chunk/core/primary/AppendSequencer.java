@@ -22,6 +22,8 @@ final class AppendSequencer {
   private final WriterState writers;
   private final Admission admission;
   private final WriterChanges writerChanges;
+  private final Replays replays;
+  private final boolean mirrored;
   private final long createdNanos;
 
   AppendSequencer(
@@ -36,13 +38,19 @@ final class AppendSequencer {
     this.writerChanges =
         new WriterChanges(
             chunk, writers, pipeline, context.meter(), context.settings().writerExpiry(), now);
+    this.replays = new Replays(chunk, writers, pipeline);
+    this.mirrored = chunk.mirrorVersion() != 0;
     this.createdNanos = now;
   }
 
   /** Decides a writer's request, and adds the admitted records to the pipeline. */
   AdmissionResult decide(ChunkRequest request, long now) {
     writerChanges.evictExpired(now);
-    if (request instanceof Append append) {
+    if (request instanceof ChunkRequest.Replay replay) {
+      return replays.admit(replay, now);
+    } else if (mirrored && !(request instanceof ListWriters)) {
+      return AdmissionResult.now(Replays.READ_ONLY);
+    } else if (request instanceof Append append) {
       return admission.append(append, now);
     } else if (request instanceof OpenWriter open) {
       return writerChanges.open(open, now);
@@ -68,7 +76,7 @@ final class AppendSequencer {
 
   /** See {@link Admission#waitingRecordBytes}. */
   int waitingRecordBytes() {
-    return admission.waitingRecordBytes();
+    return Math.max(admission.waitingRecordBytes(), replays.waitingRecordBytes());
   }
 
   long memoryBytes() {

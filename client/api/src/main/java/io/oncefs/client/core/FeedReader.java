@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeedReader {
   private final String path;
   private final int pageSize;
+  private final boolean detailed;
 
   /** The ids of the directories to list, in order, each with its last listed name. */
   private final Map<Long, String> unlisted = new LinkedHashMap<>();
@@ -30,6 +31,14 @@ public final class FeedReader {
   public record Delivery(FeedEvent event, FeedCursor cursor) {}
 
   public FeedReader(String path, FeedCursor cursor, int pageSize) {
+    this(path, cursor, pageSize, false);
+  }
+
+  /**
+   * @param detailed whether to read what a mirror needs
+   */
+  public FeedReader(String path, FeedCursor cursor, int pageSize, boolean detailed) {
+    this.detailed = detailed;
     this.path = path;
     this.pageSize = pageSize;
     this.position = cursor.position();
@@ -49,7 +58,8 @@ public final class FeedReader {
   }
 
   public MasterRequest.ReadFeed request(long waitMillis) {
-    return new MasterRequest.ReadFeed(path, position, nextListing(), pageSize, waitMillis);
+    return new MasterRequest.ReadFeed(
+        path, position, nextListing(), pageSize, waitMillis, detailed);
   }
 
   private @Nullable FeedListing nextListing() {

@@ -29,8 +29,12 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.Batch;
+import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Done;
 import io.oncefs.protocol.ChunkReply.WriterPage;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
@@ -219,6 +223,29 @@ public final class ClusterSession implements AutoCloseable {
   public CompletableFuture<WriterRow> fenceWriter(
       FileId file, WriterId writer, WriterEpoch holder) {
     return context.onLoop(() -> new WriterAdmin(context, tails.get(file)).fence(writer, holder));
+  }
+
+  /** Sends a {@link ChunkRequest.Replay} to the tail of a copy in a mirror. */
+  public CompletableFuture<Done> replay(FileId file, long version, Batch batch) {
+    return context.onLoop(() -> new WriterAdmin(context, tails.get(file)).replay(version, batch));
+  }
+
+  /** Sends a request to one chunkserver, once. A refusal is returned like any other reply. */
+  public CompletableFuture<ChunkReply> call(
+      Destination to, ChunkRequest request, long timeoutNanos) {
+    return context.onLoop(
+        () -> {
+          CompletableFuture<ChunkReply> reply = new CompletableFuture<>();
+          context.call(
+              to,
+              request,
+              timeoutNanos,
+              reply::complete,
+              (failure, detail) ->
+                  context.fail(
+                      reply, Failure.of(Failure.Kind.UNAVAILABLE, failure + " " + detail)));
+          return reply;
+        });
   }
 
   /** Opens a reader of a file. */

@@ -47,6 +47,7 @@ import io.oncefs.wire.proto.OpenWriterRequest;
 import io.oncefs.wire.proto.PrepareRequest;
 import io.oncefs.wire.proto.ReadRequest;
 import io.oncefs.wire.proto.RemoveWriterRequest;
+import io.oncefs.wire.proto.ReplayRequest;
 import io.oncefs.wire.proto.SealedRequest;
 import io.oncefs.wire.proto.StoreSealedRequest;
 import io.oncefs.wire.proto.VerifyRequest;
@@ -124,6 +125,12 @@ public final class ChunkRequestCodec {
       call.setTierTask(TierCodec.write(task));
     } else if (request instanceof ChunkRequest.StoreFragment store) {
       call.setStoreFragment(TierCodec.write(store));
+    } else if (request instanceof ChunkRequest.Replay replay) {
+      call.setReplay(
+          ReplayRequest.newBuilder()
+              .setChunk(replay.chunk().value())
+              .setVersion(replay.version())
+              .setBatch(PrepareCodec.write(replay.batch())));
     } else if (request instanceof Inspect inspect) {
       call.setInspect(InspectRequest.newBuilder().setChunk(inspect.chunk().value()));
     } else {
@@ -184,6 +191,11 @@ public final class ChunkRequestCodec {
                   1, Limits.PAGE_MAX, "list_replicas.max", call.getListReplicas().getMax()));
       case INSPECT -> new Inspect(new ChunkId(call.getInspect().getChunk()));
       case STORE_FRAGMENT -> TierCodec.read(call.getStoreFragment());
+      case REPLAY ->
+          new ChunkRequest.Replay(
+              new ChunkId(call.getReplay().getChunk()),
+              FieldChecks.notNegative("replay.version", call.getReplay().getVersion()),
+              PrepareCodec.read(call.getReplay().getBatch()));
       case TIER_TASK -> TierCodec.read(call.getTierTask());
       case REQUEST_NOT_SET ->
           throw new IllegalArgumentException("the request is missing or newer than this process");

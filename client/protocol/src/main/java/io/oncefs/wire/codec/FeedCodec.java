@@ -32,7 +32,8 @@ final class FeedCodec {
         ReadFeedRequest.newBuilder()
             .setPath(request.path())
             .setMax(request.max())
-            .setWaitMillis(request.waitMillis());
+            .setWaitMillis(request.waitMillis())
+            .setDetailed(request.detailed());
     FeedPosition from = request.from();
     if (from != null) {
       to.setFrom(write(from));
@@ -48,7 +49,8 @@ final class FeedCodec {
         from.hasListing() ? read(from.getListing()) : null,
         FieldChecks.within(1, Limits.PAGE_MAX, "read_feed.max", from.getMax()),
         FieldChecks.within(
-            0, Limits.FEED_WAIT_MILLIS_MAX, "read_feed.wait_millis", from.getWaitMillis()));
+            0, Limits.FEED_WAIT_MILLIS_MAX, "read_feed.wait_millis", from.getWaitMillis()),
+        from.getDetailed());
   }
 
   static FeedPageReply write(MasterReply.FeedPage page) {
@@ -61,7 +63,7 @@ final class FeedCodec {
 
   static MasterReply.FeedPage read(FeedPageReply from) {
     return new MasterReply.FeedPage(
-        FieldChecks.list(0, 2 * Limits.PAGE_MAX, "events", from.getEventsList(), FeedCodec::read),
+        FieldChecks.list(0, 3 * Limits.PAGE_MAX, "events", from.getEventsList(), FeedCodec::read),
         read(from.getNext()),
         from.getMore(),
         from.hasListing() ? read(from.getListing()) : null);
@@ -97,20 +99,22 @@ final class FeedCodec {
 
   private static FeedEventProto write(FeedEvent event) {
     FeedEvent.Subject subject = event.subject();
-    return FeedEventProto.newBuilder()
-        .setKind(KIND.write(event.kind()))
-        .setNext(event.next())
-        .setPath(event.path())
-        .setFrom(event.from())
-        .setFile(subject.file().value())
-        .setDirectory(subject.directory())
-        .setFinished(subject.finished())
-        .setOffset(subject.offset())
-        .setLength(subject.length())
-        .setMillis(subject.millis())
-        .setTransaction(subject.transaction())
-        .setUnlisted(event.unlisted())
-        .build();
+    FeedEventProto.Builder to =
+        FeedEventProto.newBuilder()
+            .setKind(KIND.write(event.kind()))
+            .setNext(event.next())
+            .setPath(event.path())
+            .setFrom(event.from())
+            .setFile(subject.file().value())
+            .setDirectory(subject.directory())
+            .setFinished(subject.finished())
+            .setOffset(subject.offset())
+            .setLength(subject.length())
+            .setMillis(subject.millis())
+            .setTransaction(subject.transaction())
+            .setUnlisted(event.unlisted());
+    FeedEvent.Detail detail = event.detail();
+    return (detail == null ? to : to.setDetail(EventDetailCodec.write(detail))).build();
   }
 
   private static FeedEvent read(FeedEventProto from) {
@@ -127,10 +131,11 @@ final class FeedCodec {
             from.getLength(),
             from.getMillis(),
             from.getTransaction()),
-        from.getUnlisted());
+        from.getUnlisted(),
+        from.hasDetail() ? EventDetailCodec.read(from.getDetail()) : null);
   }
 
-  private static FeedPositionProto write(FeedPosition position) {
+  static FeedPositionProto write(FeedPosition position) {
     return FeedPositionProto.newBuilder()
         .setFeed(position.feed())
         .setStartedMillis(position.startedMillis())
@@ -138,7 +143,7 @@ final class FeedCodec {
         .build();
   }
 
-  private static FeedPosition read(FeedPositionProto from) {
+  static FeedPosition read(FeedPositionProto from) {
     return new FeedPosition(from.getFeed(), from.getStartedMillis(), from.getNumber());
   }
 

@@ -113,6 +113,12 @@ public final class MasterReplyCodec {
       answer.setFeedPage(FeedCodec.write(page));
     } else if (reply instanceof MasterReply.Feeds feeds) {
       answer.setFeeds(FeedCodec.write(feeds));
+    } else if (reply instanceof MasterReply.Mirrors mirrors) {
+      answer.setMirrors(MirrorCodec.write(mirrors));
+    } else if (reply instanceof MasterReply.Copies copies) {
+      answer.setCopies(MirrorCodec.write(copies));
+    } else if (reply instanceof MasterReply.Commits commits) {
+      answer.setCommits(MirrorCodec.write(commits));
     } else if (reply instanceof Servers servers) {
       answer.setServers(write(servers));
     } else if (reply instanceof Identity identity) {
@@ -164,6 +170,9 @@ public final class MasterReplyCodec {
       case IMAGE -> new MasterReply.Image(TierCodec.read(answer.getImage()));
       case FEED_PAGE -> FeedCodec.read(answer.getFeedPage());
       case FEEDS -> FeedCodec.read(answer.getFeeds());
+      case MIRRORS -> MirrorCodec.read(answer.getMirrors());
+      case COPIES -> MirrorCodec.read(answer.getCopies());
+      case COMMITS -> MirrorCodec.read(answer.getCommits());
       case TIERS -> TierCodec.read(answer.getTiers());
       case TRANSACTION -> TransactionCodec.read(answer.getTransaction());
       case TRANSACTIONS -> TransactionCodec.read(answer.getTransactions());

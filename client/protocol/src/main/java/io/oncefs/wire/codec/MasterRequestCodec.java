@@ -126,6 +126,12 @@ public final class MasterRequestCodec {
       call.setReadFeed(FeedCodec.write(read));
     } else if (request instanceof MasterRequest.ListFeeds) {
       call.setListFeeds(true);
+    } else if (request instanceof MasterRequest.ListMirrors list) {
+      call.setListMirrors(list.path());
+    } else if (request instanceof MasterRequest.ListCopies list) {
+      call.setListCopies(MirrorCodec.write(list));
+    } else if (request instanceof MasterRequest.ListCommits list) {
+      call.setListCommits(MirrorCodec.write(list));
     } else if (request instanceof SwitchBalancing balancing) {
       call.setSwitchBalancing(SwitchBalancingRequest.newBuilder().setOn(balancing.on()));
     } else if (request instanceof MasterRequest.RaiseFeatureLevel raise) {
@@ -223,6 +229,9 @@ public final class MasterRequestCodec {
       case LOCATE_IMAGE -> new MasterRequest.LocateImage(new ChunkId(call.getLocateImage()));
       case READ_FEED -> FeedCodec.read(call.getReadFeed());
       case LIST_FEEDS -> new MasterRequest.ListFeeds();
+      case LIST_MIRRORS -> new MasterRequest.ListMirrors(FieldChecks.path(call.getListMirrors()));
+      case LIST_COPIES -> MirrorCodec.read(call.getListCopies());
+      case LIST_COMMITS -> MirrorCodec.read(call.getListCommits());
       case LIST_TIERS -> new MasterRequest.ListTiers();
       case RAISE_FEATURE_LEVEL ->
           new MasterRequest.RaiseFeatureLevel(FeatureLevel.of(call.getRaiseFeatureLevel()));

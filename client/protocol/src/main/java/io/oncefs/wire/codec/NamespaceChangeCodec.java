@@ -13,6 +13,7 @@ import io.oncefs.protocol.MasterRequest.MakeDirectory;
 import io.oncefs.protocol.MasterRequest.Rename;
 import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
+import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.SecurityChange;
 import io.oncefs.protocol.TierChange;
@@ -24,6 +25,7 @@ import io.oncefs.wire.proto.FileChangeRequest;
 import io.oncefs.wire.proto.MakeDirectoryRequest;
 import io.oncefs.wire.proto.MasterCall;
 import io.oncefs.wire.proto.MasterCall.RequestCase;
+import io.oncefs.wire.proto.MirrorChangeRequest;
 import io.oncefs.wire.proto.RenameRequest;
 import io.oncefs.wire.proto.RequestIdProto;
 import io.oncefs.wire.proto.SecurityChangeRequest;
@@ -137,6 +139,8 @@ public final class NamespaceChangeCodec {
       call.setFileChange(FileChangeCodec.write(write(change.request()), fileChange));
     } else if (change instanceof TierChange tierChange) {
       call.setTierChange(TierCodec.write(write(change.request()), tierChange));
+    } else if (change instanceof MirrorChange mirror) {
+      call.setMirrorChange(MirrorCodec.write(write(change.request()), mirror));
     } else if (change instanceof TransactionChange step) {
       call.setTransactionChange(TransactionCodec.write(write(change.request()), step));
     } else {
@@ -157,6 +161,10 @@ public final class NamespaceChangeCodec {
     if (call.hasTierChange()) {
       TierChangeRequest change = call.getTierChange();
       return TierCodec.read(read(change.hasRequest(), change.getRequest()), change);
+    }
+    if (call.hasMirrorChange()) {
+      MirrorChangeRequest change = call.getMirrorChange();
+      return MirrorCodec.read(read(change.hasRequest(), change.getRequest()), change);
     }
     if (call.hasTransactionChange()) {
       TransactionChangeRequest step = call.getTransactionChange();

@@ -129,7 +129,7 @@ public final class PrepareCodec {
         (run, into) -> read(run, writers, into));
   }
 
-  private static Batch read(BatchProto batch) {
+  static Batch read(BatchProto batch) {
     List<IdempotencyRecord> records = readRecords(batch);
     int payloadMax = Math.max(Limits.BATCH_BYTES_MAX, Limits.RECORD_BYTES_MAX);
     FieldChecks.within(0, payloadMax, "bytes of batch.payload", batch.getPayload().size());

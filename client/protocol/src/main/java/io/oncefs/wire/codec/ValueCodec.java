@@ -68,7 +68,8 @@ final class ValueCodec {
             .setFile(chunk.file().value())
             .setStart(chunk.start())
             .setCapacity(chunk.capacity())
-            .setRecordBytesMax(chunk.recordBytesMax());
+            .setRecordBytesMax(chunk.recordBytesMax())
+            .setMirrorVersion(chunk.mirrorVersion());
     chunk.replicas().forEach(replica -> message.addReplicas(write(replica)));
     Predecessor predecessor = chunk.predecessor();
     if (predecessor != null) {
@@ -93,7 +94,8 @@ final class ValueCodec {
             replicasMin, REPLICAS_MAX, "chunk.replicas", chunk.getReplicasList(), ValueCodec::read),
         chunk.hasPredecessor() ? read(chunk.getPredecessor()) : null,
         FieldChecks.within(
-            0, Limits.RECORD_BYTES_MAX, "chunk.record_bytes_max", chunk.getRecordBytesMax()));
+            0, Limits.RECORD_BYTES_MAX, "chunk.record_bytes_max", chunk.getRecordBytesMax()),
+        FieldChecks.notNegative("chunk.mirror_version", chunk.getMirrorVersion()));
   }
 
   private static PredecessorProto write(Predecessor predecessor) {

@@ -56,6 +56,7 @@ import io.oncefs.ops.cli.file.read.CatCommand;
 import io.oncefs.ops.cli.file.read.ChecksumCommand;
 import io.oncefs.ops.cli.file.read.HeadCommand;
 import io.oncefs.ops.cli.file.read.TailCommand;
+import io.oncefs.ops.cli.mirror.MirrorCommand;
 import io.oncefs.ops.cli.quickstart.QuickstartCommand;
 import io.oncefs.ops.cli.security.AccessKeyCommand;
 import io.oncefs.ops.cli.security.ChmodCommand;
@@ -117,6 +118,7 @@ final class Commands {
           AttributeCommand.class,
           QuotaCommand.class,
           FeedCommand.class,
+          MirrorCommand.class,
           SetReplicationCommand.class);
 
   private static final List<Class<?>> SECURITY =

@@ -14,6 +14,7 @@ import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorStep;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.Tier;
@@ -113,6 +114,7 @@ record EveryRequest(
         Slice.of(new byte[32]),
         new Batch(List.of(record), Slice.EMPTY),
         new MasterRequest.Stat(path),
+        new MirrorStep.Promote(false),
         new RequestId(new Id128(7, 7), NUMBERS.incrementAndGet()));
   }
 

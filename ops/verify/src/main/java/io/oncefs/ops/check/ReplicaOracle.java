@@ -165,6 +165,31 @@ public final class ReplicaOracle {
         history.batches.headMap(Objects.requireNonNull(history.sealedAt).lsn()).values());
   }
 
+  /**
+   * Returns the committed batches of a chunk, in order.
+   *
+   * @param decidedLsn the LSN that follows the chunk's last committed round, if it is open
+   */
+  public List<Batch> committedBatches(ChunkId chunk, long decidedLsn) {
+    ChunkHistory history = chunks.get(chunk);
+    if (history == null || history.first == null) {
+      return List.of();
+    } else if (history.sealedAt != null) {
+      return sealedBatches(chunk);
+    }
+    long everywhere =
+        history.first.chunk().replicas().stream()
+            .mapToLong(each -> durableLsn(chunk, each.store()))
+            .min()
+            .orElse(0);
+    return history.batches.headMap(everywhere).entrySet().stream()
+        .takeWhile(
+            each ->
+                each.getKey() < decidedLsn || !TransactionBatch.matches(each.getValue().records()))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
   /** Whether the chunk's end has been decided. */
   public boolean isDecided(ChunkId chunk) {
     ChunkHistory history = chunks.get(chunk);

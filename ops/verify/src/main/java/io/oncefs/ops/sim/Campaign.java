@@ -165,7 +165,10 @@ public final class Campaign {
     return probeHits;
   }
 
-  /** Returns the rare branches of the workload that no run has reached. UPGRADE has none. */
+  /**
+   * Returns the rare branches of the workload that no run has reached. UPGRADE and BANK_MIRROR have
+   * none.
+   */
   public Set<CoverageProbe> unreached(@Nullable Workload workload) {
     Set<CoverageProbe> unreached = EnumSet.allOf(CoverageProbe.class);
     unreached.removeIf(
@@ -176,6 +179,8 @@ public final class Campaign {
                 || each.needsTiers() != (workload == Workload.TIERS)
                 || each.needsCodes() != (workload == Workload.CODES)
                 || each.needsFeed() != (workload == Workload.FEED)
+                || each.needsMirror() != (workload == Workload.EDITS_MIRROR)
+                || workload == Workload.BANK_MIRROR
                 || each.needsBank() != (workload == Workload.BANK));
     return unreached;
   }

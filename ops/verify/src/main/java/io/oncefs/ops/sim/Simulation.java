@@ -12,6 +12,7 @@ import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.edit.FeedWorkload;
+import io.oncefs.ops.sim.mirror.MirrorSite;
 import io.oncefs.ops.sim.nemesis.Nemesis;
 import io.oncefs.ops.sim.tier.CodeWorkload;
 import io.oncefs.ops.sim.tier.TierWorkload;
@@ -62,7 +63,9 @@ public final class Simulation implements ActorWorkload.Run {
   private final List<SimTailer.Piece> tailed = new ArrayList<>();
   private final SimCluster cluster;
   private final Nemesis nemesis;
+  private final FaultHandler faults;
   private @Nullable ActorWorkload actors;
+  private @Nullable MirrorSite mirror;
   private int operationsLeft;
   private int writerNumbers = 1_000;
   private long events;
@@ -76,7 +79,7 @@ public final class Simulation implements ActorWorkload.Run {
     this.seed = seed;
     this.plan = plan;
     this.operationsLeft = plan.operations();
-    FaultHandler faults = (what, cause) -> recordFailure(what, cause);
+    this.faults = this::recordFailure;
     this.cluster =
         new SimCluster(seed, SimulationPlan.MASTERS, plan.servers(seed), plan.allFaults(), faults);
     this.nemesis = new Nemesis(cluster, plan.allFaults(), plan.faultGapNanos(seed));
@@ -90,6 +93,26 @@ public final class Simulation implements ActorWorkload.Run {
       }
       cluster.start();
       setUp();
+      if (plan.workload().isMirrored()) {
+        SimCluster second =
+            new SimCluster(
+                cluster.scheduler,
+                2,
+                SimulationPlan.MASTERS,
+                plan.servers(seed),
+                plan.allFaults(),
+                faults);
+        Nemesis secondNemesis = new Nemesis(second, plan.allFaults(), plan.faultGapNanos(seed));
+        mirror =
+            new MirrorSite(
+                cluster,
+                plan.workload().isBank() ? "/bank" : "/",
+                second,
+                secondNemesis,
+                this,
+                faults);
+        mirror.start();
+      }
       nemesis.begin();
       stepWhile(
           () -> operationsLeft > 0 || (actors != null && !actors.isOver()),
@@ -97,10 +120,14 @@ public final class Simulation implements ActorWorkload.Run {
           "the appends to be submitted");
       stepFor(actors == null ? 0 : actors.furtherFaultNanos(), "further faults");
       long faultsEnd = Math.max(nemesis.stop(), cluster.scheduler.nowNanos());
+      faultsEnd = mirror == null ? faultsEnd : Math.max(faultsEnd, mirror.nemesis.stop());
       long settled = faultsEnd + (actors == null ? SimulationPlan.SETTLE_NANOS : 0);
       stepWhile(
           () -> cluster.scheduler.nowNanos() < settled, WAIT_NANOS_MAX, "the cluster to settle");
-      restoreAdminState();
+      restoreAdminState(cluster, nemesis);
+      if (mirror != null) {
+        restoreAdminState(mirror.target, mirror.nemesis);
+      }
       if (actors == null) {
         // The first round opens a tail, because writers age only while a chunk has a primary.
         appendAgain();
@@ -114,6 +141,9 @@ public final class Simulation implements ActorWorkload.Run {
         SimClient operator = cluster.addClient(() -> {});
         operator.start();
         upgrade.finish(operator);
+      }
+      if (anomalies.isEmpty() && mirror != null) {
+        mirror.finish();
       }
       if (anomalies.isEmpty()) {
         new FinalCheck(this, targets, scratches, tailed, actors).run();
@@ -137,10 +167,10 @@ public final class Simulation implements ActorWorkload.Run {
         trace);
   }
 
-  private void restoreAdminState() {
-    List<MasterRequest> requests = nemesis.restoreRequests();
+  private void restoreAdminState(SimCluster disturbed, Nemesis by) {
+    List<MasterRequest> requests = by.restoreRequests();
     if (!requests.isEmpty()) {
-      SimClient operator = cluster.addClient(() -> {});
+      SimClient operator = disturbed.addClient(() -> {});
       operator.start();
       for (MasterRequest each : requests) {
         // The request is refused for a store that never registered or has just sent a heartbeat.
@@ -200,15 +230,15 @@ public final class Simulation implements ActorWorkload.Run {
       actors = new TierWorkload(cluster, this, plan.operations());
     } else if (plan.workload() == Workload.CODES) {
       actors = new CodeWorkload(cluster, this, plan.operations());
-    } else if (plan.workload() == Workload.FEED) {
+    } else if (plan.workload() == Workload.FEED || plan.workload() == Workload.EDITS_MIRROR) {
       actors = new FeedWorkload(cluster, this, plan.operations());
-    } else if (plan.workload() == Workload.BANK) {
+    } else if (plan.workload().isBank()) {
       actors = new BankWorkload(cluster, this, plan.operations());
     }
     if (actors != null) {
       actors.setUp(first);
     }
-    if (plan.workload() == Workload.BANK) {
+    if (plan.workload().isBank()) {
       // The bank has its own ordinary writers and readers.
       operationsLeft = 0;
       IntStream.range(0, plan.workload().clients).forEach(this::addActorsOnly);

@@ -90,7 +90,14 @@ public enum Workload {
    * Watchers follow the change feeds of edited files and of moving directories. It runs only when
    * it is named.
    */
-  FEED(1, 2, 1, 2, 500, 2, 50, 150);
+  FEED(1, 2, 1, 2, 500, 2, 50, 150),
+  /**
+   * The bank is mirrored to a second cluster, which is then promoted. It runs only when it is
+   * named.
+   */
+  BANK_MIRROR(0, 3, 0, 2, 500, 2, 50, 150),
+  /** Like {@link #BANK_MIRROR}, for everything that {@link #FEED} does. */
+  EDITS_MIRROR(1, 2, 1, 2, 500, 2, 50, 150);
 
   final int files;
   final int clients;
@@ -187,5 +194,15 @@ public enum Workload {
   /** Returns the mean time between two reads of a client. */
   long readGapNanos() {
     return Math.max(200, pauseMillisMax) * 1_000_000L;
+  }
+
+  /** Whether a second cluster mirrors its files. */
+  boolean isMirrored() {
+    return this == BANK_MIRROR || this == EDITS_MIRROR;
+  }
+
+  /** Whether its actors are those of the bank. */
+  boolean isBank() {
+    return this == BANK || this == BANK_MIRROR;
   }
 }

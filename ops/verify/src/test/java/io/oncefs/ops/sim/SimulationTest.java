@@ -51,6 +51,12 @@ class SimulationTest {
     run(Workload.FEED, 12, 1);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"BANK_MIRROR", "EDITS_MIRROR"})
+  void aMirrorIsAlwaysAPrefixOfItsSource(Workload workload) throws InterruptedException {
+    run(workload, 6, 1);
+  }
+
   @Test
   void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
     run(Workload.UPGRADE, 12, 2);
@@ -58,7 +64,8 @@ class SimulationTest {
 
   @ParameterizedTest
   @NullSource
-  @EnumSource(names = {"EDITS", "BANK", "UPGRADE", "TIERS", "CODES", "FEED"})
+  @EnumSource(
+      names = {"EDITS", "BANK", "UPGRADE", "TIERS", "CODES", "FEED", "BANK_MIRROR", "EDITS_MIRROR"})
   @EnabledIfSystemProperty(named = "oncefs.test.seeds", matches = "\\d+")
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void manySeedsPassAndReachEveryRareBranch(Workload workload) throws InterruptedException {

@@ -11,6 +11,7 @@ import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
 import io.oncefs.master.core.chunks.ChunkTables.Reference;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -432,7 +433,8 @@ public final class ChunkIndex {
             row.capacity(),
             decision == null ? locations(row) : valid(row, decision),
             predecessor(row.predecessor()),
-            recordBytesMax(row)),
+            recordBytesMax(row),
+            decision == null ? new MirrorIndex(source).versionOf(row.file()) : 0),
         decision == null ? null : decision.at());
   }
 

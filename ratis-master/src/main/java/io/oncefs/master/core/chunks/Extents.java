@@ -84,6 +84,14 @@ public final class Extents {
     return store(next);
   }
 
+  /**
+   * Moves the end of a file that is trimmed completely, and has no open tail, to a later offset.
+   */
+  public FileRow skipTo(FileRow file, long offset) {
+    return store(
+        file.withExtents(offset, file.chunks()).with(file.edits().trimmedTo(offset).borrowing()));
+  }
+
   /** Adds the readable, sealed bytes of the sources to the end of a file without an open tail. */
   public FileRow append(FileRow target, List<FileRow> sources) {
     FileRow next = target;

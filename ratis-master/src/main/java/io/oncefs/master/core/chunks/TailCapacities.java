@@ -2,6 +2,7 @@ package io.oncefs.master.core.chunks;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
@@ -58,9 +59,15 @@ public final class TailCapacities {
         Math.max(Limits.CHUNK_BYTES_MIN, Math.min(wanted, affordable)));
   }
 
-  /** Says which quota has no room for the next tail or for the record; null if all have room. */
+  /**
+   * Says why the file may not get a tail for the record: it is in a mirror, or a quota has no room.
+   * Returns null if it may.
+   */
   public @Nullable Refused refusal(FileRow file, int recordBytes) {
-    return properties.refusalToGrow(file, Math.max(next(file, recordBytes), recordBytes));
+    Refused mirrored = new MirrorIndex(rows).refusalToGrow(file);
+    return mirrored != null
+        ? mirrored
+        : properties.refusalToGrow(file, Math.max(next(file, recordBytes), recordBytes));
   }
 
   private long freeBytes(FileRow file) {

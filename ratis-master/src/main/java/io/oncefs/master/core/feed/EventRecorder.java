@@ -1,19 +1,27 @@
 package io.oncefs.master.core.feed;
 
+import io.oncefs.common.FileId;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.feed.FeedIndex.EventKey;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.EventRow;
 import io.oncefs.master.model.EventRow.Guard;
 import io.oncefs.master.model.EventRow.Place;
 import io.oncefs.master.model.FeedRow;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.EntryState;
+import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FeedEvent.Kind;
 import io.oncefs.protocol.FeedEvent.Subject;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.NamedCommit;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.security.Permission;
 import java.util.ArrayList;
@@ -23,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +73,13 @@ public final class EventRecorder {
 
   /** Records that a row was created, published or deleted. */
   public void addedOrDeleted(Kind kind, FileRow row) {
-    add(kind, subject(row), places(row, false), Map.of(), null);
+    add(
+        kind,
+        subject(row),
+        places(row, false),
+        Map.of(),
+        null,
+        () -> detail(row, kind != Kind.DELETE));
   }
 
   /**
@@ -78,7 +93,8 @@ public final class EventRecorder {
         subject(after),
         places(after, false),
         before == null ? Map.of() : places(before, false),
-        null);
+        null,
+        () -> detail(after, true));
   }
 
   /** Records how the bytes of a file were edited, if they were. */
@@ -105,12 +121,19 @@ public final class EventRecorder {
     for (TransactionStatus.Part each : transaction.parts()) {
       if (each.length() > 0) {
         FileRow file = permissions.tree().existing(each.target());
-        changed(
+        NamedCommit name =
+            transaction.name().isEmpty()
+                ? null
+                : new NamedCommit(transaction.name(), transaction.sequence());
+        add(
             Kind.COMMIT,
-            file,
             subject(file)
                 .between(each.offset(), each.offset() + each.length())
-                .in(transaction.id()));
+                .in(transaction.id()),
+            places(file, true),
+            Map.of(),
+            null,
+            () -> new FeedEvent.Detail(file.edits().truncations().count(), name, null));
       }
     }
   }
@@ -120,11 +143,45 @@ public final class EventRecorder {
   }
 
   public void permissionsChanged(FileRow row, Permission before) {
-    add(Kind.PERMISSIONS, subject(row), places(row, true), Map.of(), before);
+    add(
+        Kind.PERMISSIONS,
+        subject(row),
+        places(row, true),
+        Map.of(),
+        before,
+        () -> detail(row, true));
+  }
+
+  /** Records that a file has a new tail, in the feeds that record details. */
+  public void opened(FileId file) {
+    FileRow row = permissions.tree().existing(file);
+    changed(Kind.OPEN, row, subject(row));
+  }
+
+  private FeedEvent.Detail detail(FileRow row, boolean withState) {
+    return new FeedEvent.Detail(
+        row.edits().truncations().count(), null, withState ? stateOf(tables::table, row) : null);
+  }
+
+  /** Returns the properties of a row that a mirror copies. */
+  public static EntryState stateOf(RowSource rows, FileRow row) {
+    RetentionRow retention = rows.rows(NamespaceTables.RETENTION).get(row.id());
+    return new EntryState(
+        row.options(),
+        new PermissionIndex(rows).of(row),
+        new PropertyIndex(rows).attributes(row.id()),
+        retention == null ? null : retention.retention(),
+        retention == null ? null : rows.rows(NamespaceTables.RETENTION_USERS).get(row.id()));
   }
 
   private void changed(Kind kind, FileRow row, Subject subject) {
-    add(kind, subject, places(row, true), Map.of(), null);
+    add(
+        kind,
+        subject,
+        places(row, true),
+        Map.of(),
+        null,
+        () -> detail(row, kind == Kind.PROPERTIES));
   }
 
   private void add(
@@ -132,11 +189,15 @@ public final class EventRecorder {
       Subject subject,
       Map<Long, Place> places,
       Map<Long, Place> origins,
-      @Nullable Permission permissionBefore) {
+      @Nullable Permission permissionBefore,
+      Supplier<FeedEvent.Detail> detail) {
     Set<Long> ids = new TreeSet<>(places.keySet());
     ids.addAll(origins.keySet());
     for (long id : ids) {
       FeedRow feed = Objects.requireNonNull(feeds.active(id));
+      if (kind == Kind.OPEN && !feed.detailed()) {
+        continue;
+      }
       EventRow event =
           new EventRow(
               kind,
@@ -144,7 +205,8 @@ public final class EventRecorder {
               places.get(id),
               origins.get(id),
               permissionBefore,
-              now.clusterTimeMillis());
+              now.clusterTimeMillis(),
+              feed.detailed() ? detail.get() : null);
       tables.table(FeedIndex.EVENTS).put(new EventKey(id, feed.end().number()), event);
       tables.table(FeedIndex.FEEDS).put(id, feed.withLast(event));
     }

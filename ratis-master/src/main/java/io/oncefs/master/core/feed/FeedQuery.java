@@ -68,6 +68,9 @@ public final class FeedQuery {
     FeedPosition from = request.from();
     if (denied != null) {
       return failed(denied);
+    } else if (request.detailed() && user != null && !user.superuser()) {
+      return new Failed(
+          Code.PERMISSION_DENIED, "permission denied: only an administrator can mirror " + path);
     } else if (from == null) {
       return isDirectory ? readFromEnd(walk.deepest()) : notADirectory(walk);
     }
@@ -123,7 +126,10 @@ public final class FeedQuery {
   private MasterReply read(FeedRow feed, FilePath top, long from) {
     EventFilter filter = new EventFilter(top, path, user);
     long next = from;
-    for (EventRow each : feeds.events(feed, from, request.max())) {
+    if (request.detailed() && !(feed.detailed() && top.equals(path))) {
+      return expired("it is not from the feed of a mirror of this directory");
+    }
+    for (EventRow each : page(feed, from)) {
       if (filter.displacesAncestor(each)) {
         if (next == from) {
           return expired("a directory above it was moved or deleted");
@@ -131,7 +137,9 @@ public final class FeedQuery {
         break;
       }
       FeedEvent event = filter.apply(each, ++next);
-      if (event != null) {
+      if (event != null && request.detailed()) {
+        events.add(event.with(each.detail()));
+      } else if (event != null && event.kind() != FeedEvent.Kind.OPEN) {
         events.add(event);
       }
     }
@@ -139,6 +147,26 @@ public final class FeedQuery {
     FeedListing listing = request.listing();
     FeedListing rest = more || listing == null ? listing : list(listing, filter, next);
     return new MasterReply.FeedPage(events, feed.end().at(next), more, rest);
+  }
+
+  /** A page for a mirror does not end within a transaction, or within the replacement of a file. */
+  private List<EventRow> page(FeedRow feed, long from) {
+    List<EventRow> page = new ArrayList<>(feeds.events(feed, from, request.max()));
+    while (request.detailed() && !page.isEmpty()) {
+      List<EventRow> following = feeds.events(feed, from + page.size(), 1);
+      if (following.isEmpty() || !belongTogether(page.get(page.size() - 1), following.get(0))) {
+        break;
+      }
+      page.addAll(following);
+    }
+    return page;
+  }
+
+  private static boolean belongTogether(EventRow one, EventRow next) {
+    return one.kind() == FeedEvent.Kind.COMMIT
+        ? one.subject().transaction() == next.subject().transaction()
+        : one.kind() == FeedEvent.Kind.DELETE
+            && (next.kind() == FeedEvent.Kind.PUBLISH || next.kind() == FeedEvent.Kind.RENAME);
   }
 
   /**
@@ -157,20 +185,30 @@ public final class FeedQuery {
       return listing;
     }
     List<FileRow> entries = tree.children(directory.id(), listing.startAfter(), request.max() + 1);
+    if (request.detailed() && listing.equals(new FeedListing(FeedListing.WATCHED, ""))) {
+      events.add(existing(directory, at, next, false));
+    }
     String prefix = at.equals("/") ? at : at + "/";
     for (FileRow each : entries.subList(0, Math.min(entries.size(), request.max()))) {
-      events.add(
-          new FeedEvent(
-              FeedEvent.Kind.EXISTING,
-              next,
-              prefix + each.name(),
-              "",
-              EventRecorder.subject(each, each.modifiedMillis()),
-              each.directory()));
+      events.add(existing(each, prefix + each.name(), next, each.directory()));
     }
     return entries.size() > request.max()
         ? new FeedListing(listing.directory(), entries.get(request.max() - 1).name())
         : null;
+  }
+
+  private FeedEvent existing(FileRow row, String at, long next, boolean unlisted) {
+    return new FeedEvent(
+        FeedEvent.Kind.EXISTING,
+        next,
+        at,
+        "",
+        EventRecorder.subject(row, row.modifiedMillis()),
+        unlisted,
+        request.detailed()
+            ? new FeedEvent.Detail(
+                row.edits().truncations().count(), null, EventRecorder.stateOf(rows, row))
+            : null);
   }
 
   private boolean mayList(FileRow directory, FilePath at, EventFilter filter) {

@@ -10,10 +10,21 @@ import io.oncefs.master.model.EventRow;
 import io.oncefs.master.model.FeedRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.protocol.FeedPosition;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.MasterReply;
+import java.util.Objects;
 
 /** Starts and ends change feeds, and deletes their expired events. */
 public final class Feeds {
+  public static final Result.Refused TOO_MANY =
+      new Result.Refused(
+          MasterReply.Failed.Code.LIMIT,
+          "a cluster has at most "
+              + Limits.FEEDS_MAX
+              + " feeds, including those in the trash; one feed serves all directories below it",
+          Limits.FEEDS_MAX);
+
   private final TableSource tables;
   private final Counters counters;
   private final FeedIndex index;
@@ -37,7 +48,7 @@ public final class Feeds {
       return false;
     }
     long id = counters.getAndIncrement(Counter.NEXT_FILE);
-    put(new FeedRow(directory, retention, new FeedPosition(id, wallMillis, 0), 0, 0, false));
+    put(new FeedRow(directory, retention, new FeedPosition(id, wallMillis, 0), 0, 0, false, false));
     tables.table(FeedIndex.BY_DIRECTORY).put(directory, id);
     counters.add(Counter.FEEDS, 1);
     return true;
@@ -94,5 +105,18 @@ public final class Feeds {
 
   private void put(FeedRow feed) {
     tables.table(FeedIndex.FEEDS).put(feed.id(), feed);
+  }
+
+  /**
+   * Makes the directory's feed record what a mirror needs, and enables it first if necessary.
+   * Returns false if the cluster has too many feeds.
+   */
+  public boolean recordDetails(FileId directory, long wallMillis) {
+    if (index.of(directory) == null
+        && !enable(directory, FileChange.SetFeed.DEFAULT_RETENTION, wallMillis)) {
+      return false;
+    }
+    put(Objects.requireNonNull(index.of(directory)).asDetailed());
+    return true;
   }
 }

@@ -332,6 +332,9 @@ public final class Namespace {
         }
       }
     }
+    if (counters.supports(FeatureLevel.V8)) {
+      MirrorTables.delete(tables, counters, row);
+    }
     if (row.isInSnapshot() && counters.supports(FeatureLevel.V4)) {
       set(NamespaceTables.SAVED_PROPERTIES, row.id(), null);
     }

@@ -46,7 +46,8 @@ public final class PropertyIndex {
   }
 
   /**
-   * Returns the nearest retention at or above a row that applies to it. None applies in a snapshot.
+   * Returns the nearest retention at or above a row that applies to it. None applies in a snapshot
+   * or a mirror.
    *
    * <p>A user's retention applies to what that user could trim. To another user's file it applies
    * only if it keeps no more than the nearest retention of an administrator. Below feature level 4,
@@ -59,7 +60,7 @@ public final class PropertyIndex {
         holders.add(each);
       }
     }
-    if (holders.isEmpty()) {
+    if (holders.isEmpty() || new MirrorIndex(source).enclosing(row) != null) {
       return null;
     } else if (!Counters.level(source).includes(FeatureLevel.V4)) {
       return covers(holders.get(0), row) ? retentionOn(holders.get(0)) : null;

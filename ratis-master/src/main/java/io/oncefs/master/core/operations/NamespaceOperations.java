@@ -4,6 +4,7 @@ import io.oncefs.master.core.access.AccessCheck;
 import io.oncefs.master.core.chunks.ChunkPublisher;
 import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.Command;
@@ -46,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the operation for each kind of namespace change. */
@@ -144,12 +146,37 @@ public final class NamespaceOperations {
       @Nullable User user,
       OperationContext context,
       Stamp now) {
+    return recordingEvents(
+        operation, change, context, now, () -> applyAs(user, operation, change, context, now));
+  }
+
+  /**
+   * Validates and applies a change that a mirror makes to its own tree. No permission is checked,
+   * and a new entry gets no owner.
+   *
+   * @param user to whom a retention is attributed; null for an administrator
+   */
+  public static Result applyForMirror(
+      Change change, @Nullable User user, OperationContext context, Stamp now) {
+    String problem = problemWith(change);
+    return problem != null
+        ? new Refused(Code.INVALID, problem)
+        : recordingEvents(
+            of(change), change, context, now, () -> apply(change, context.as(user), now));
+  }
+
+  private static <C extends Change> Result recordingEvents(
+      NamespaceOperation<C> operation,
+      C change,
+      OperationContext context,
+      Stamp now,
+      Supplier<Result> application) {
     EventRecorder recorder = EventRecorder.ifNeeded(context.namespace().tables(), now);
     ChangeEvents events =
         recorder == null
             ? null
             : new ChangeEvents(change, operation.paths(change), context, recorder);
-    Result result = applyAs(user, operation, change, context, now);
+    Result result = application.get();
     if (events != null && (result instanceof Result.Entry || result instanceof Result.Deleted)) {
       events.record();
     }
@@ -171,10 +198,31 @@ public final class NamespaceOperations {
     } else if (!context.counters().supports(FeatureLevel.V3)) {
       return apply(operation, change, context, now);
     }
+    Refused mirrored = refusalInMirror(operation, change, context);
+    if (mirrored != null) {
+      return mirrored;
+    }
     long firstId = context.counters().get(Counter.NEXT_FILE);
     Result result = apply(operation, change, context.as(user), now);
     NewFileOwners.assign(change, user, firstId, context);
     return result;
+  }
+
+  /** Feeds, storage policies and quotas are not mirrored, so the target has its own. */
+  private static <C extends Change> @Nullable Refused refusalInMirror(
+      NamespaceOperation<C> operation, C change, OperationContext context) {
+    MirrorIndex mirrors = new MirrorIndex(context.namespace().tables()::table);
+    if (!mirrors.hasMirrors()
+        || change instanceof FileChange.SetFeed
+        || change instanceof FileChange.SetPolicy
+        || change instanceof SetQuota) {
+      return null;
+    }
+    return operation.modifiedPaths(change).stream()
+        .map(path -> mirrors.refusalToChange(context.walk(path).deepest()))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Applies a logged change without checking permissions. */

@@ -69,7 +69,7 @@ public record OperationContext(
    * Returns a result that requests seals of the open tails of these files, or null if they have
    * none.
    */
-  static @Nullable Result sealFirst(List<FileRow> files) {
+  public static @Nullable Result sealFirst(List<FileRow> files) {
     List<ChunkId> open =
         files.stream().map(FileRow::tail).filter(Objects::nonNull).limit(SEALS_MAX).toList();
     return open.isEmpty() ? null : new Result.Blocked(open);

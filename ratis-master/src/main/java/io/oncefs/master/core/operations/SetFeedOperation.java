@@ -1,6 +1,5 @@
 package io.oncefs.master.core.operations;
 
-import io.oncefs.common.Limits;
 import io.oncefs.master.core.feed.Feeds;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
@@ -43,12 +42,7 @@ final class SetFeedOperation implements PathOperation<SetFeed> {
     if (retention == null) {
       feeds.disable(found.id());
     } else if (!feeds.enable(found.id(), retention, now.wallMillis())) {
-      return new Refused(
-          Code.LIMIT,
-          "a cluster has at most "
-              + Limits.FEEDS_MAX
-              + " feeds, including those in the trash; one feed serves all directories below it",
-          Limits.FEEDS_MAX);
+      return Feeds.TOO_MANY;
     }
     return OperationContext.status(change.path(), found);
   }

@@ -69,6 +69,8 @@ public final class Counters {
     TIERS("tiers", 0),
     /** The number of change feeds that are not retired. */
     FEEDS("feeds", 0),
+    /** The number of mirrors that are not promoted. */
+    MIRRORS("mirrors", 0),
     /** 1 if the balancer is disabled. */
     BALANCING_OFF("balancing-off", 0),
     /** The top directory of the snapshot that is being built; 0 if there is none. */

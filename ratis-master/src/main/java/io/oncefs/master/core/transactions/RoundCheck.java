@@ -2,6 +2,7 @@ package io.oncefs.master.core.transactions;
 
 import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.Counters;
@@ -47,6 +48,9 @@ public final class RoundCheck {
         && row != null
         && isNext(row, clusterTimeMillis)
         && areWritable(member.parts())
+        && member.parts().stream()
+            .allMatch(
+                each -> new MirrorIndex(rows).refusalToCommit(each.target(), row.id()) == null)
         && denial(member) == null;
   }
 

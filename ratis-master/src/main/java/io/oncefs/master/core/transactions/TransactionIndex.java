@@ -11,11 +11,13 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.transactions.TransactionTables.Numbered;
 import io.oncefs.master.core.transactions.TransactionTables.Timed;
+import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.TransactionRow;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.NamedCommit;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
@@ -47,6 +49,32 @@ public final class TransactionIndex {
 
   public @Nullable TransactionRow lastCommit(String name) {
     return rows.rows(TransactionTables.LAST_COMMITS).get(name);
+  }
+
+  /**
+   * Returns a page of the names, without those whose last commit has appended only to files outside
+   * a tree.
+   */
+  public MasterReply.Commits commitsIn(FilePath directory, String startAfter) {
+    List<TransactionRow> page =
+        Scans.values(
+            rows.rows(TransactionTables.LAST_COMMITS).scan(startAfter + '\0', null),
+            Limits.PAGE_MAX);
+    List<NamedCommit> commits =
+        page.stream()
+            .map(this::status)
+            .filter(
+                each ->
+                    each.parts().isEmpty()
+                        || each.parts().stream()
+                            .anyMatch(
+                                part ->
+                                    part.path().isEmpty()
+                                        || new FilePath(part.path()).isWithin(directory)))
+            .map(each -> new NamedCommit(each.name(), each.sequence()))
+            .toList();
+    return new MasterReply.Commits(
+        commits, page.size() < Limits.PAGE_MAX ? "" : page.get(page.size() - 1).status().name());
   }
 
   /** Returns the last committed sequence of a name, or 0 if there is none. */

@@ -104,11 +104,15 @@ final class TransactionTables {
       tables.table(PREPARED).put(new Timed(row.stuckClusterTimeMillis(), row.id()), Present.HERE);
     }
     if (row.state() == State.COMMITTED && named) {
-      tables.table(LAST_COMMITS).put(status.name(), row);
-      tables.table(UNCOMMITTED).delete(new Numbered(status.name(), status.sequence()));
+      putLastCommit(row);
     } else if (row.state().isDecided() && named) {
       tables.table(UNCOMMITTED).put(new Numbered(status.name(), status.sequence()), Present.HERE);
     }
+  }
+
+  void putLastCommit(TransactionRow row) {
+    tables.table(LAST_COMMITS).put(row.status().name(), row);
+    tables.table(UNCOMMITTED).delete(new Numbered(row.status().name(), row.status().sequence()));
   }
 
   void remove(TransactionRow row) {

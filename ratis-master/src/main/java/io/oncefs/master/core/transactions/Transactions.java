@@ -6,6 +6,8 @@ import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.feed.EventRecorder;
+import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.namespace.MirrorTables;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.operations.OperationContext;
@@ -16,6 +18,7 @@ import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileOptionRules;
 import io.oncefs.master.model.LoggedDecision;
+import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.RoundMember;
@@ -26,6 +29,7 @@ import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.NamedCommit;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
@@ -274,6 +278,10 @@ public final class Transactions {
             ? new Refused(
                 Code.INVALID, "transaction " + row.id() + " is prepared and cannot be appended to")
             : parts.refusalToAdd(all, added);
+    MirrorIndex mirrors = new MirrorIndex(namespace.tables()::table);
+    for (NewPart each : added) {
+      refusal = refusal != null ? refusal : mirrors.refusalToCommit(each.target(), row.id());
+    }
     if (refusal != null) {
       return refusal;
     }
@@ -430,8 +438,59 @@ public final class Transactions {
     if (events != null && outcome == State.COMMITTED) {
       events.committed(decided.status());
     }
+    if (outcome == State.COMMITTED && !ended.isEmpty()) {
+      advanceMirror(row.id(), ended.get(0).target(), now);
+    }
     onDecision.accept(LoggedDecision.of(decided.status(), now.wallMillis()));
     return decided;
+  }
+
+  /**
+   * Records the names and the progress that come with a commit, if the transaction is a mirror's.
+   */
+  private void advanceMirror(long transaction, FileId file, Stamp now) {
+    MirrorIndex mirrors = new MirrorIndex(namespace.tables()::table);
+    MirrorIndex.Enclosing mirror =
+        mirrors.hasMirrors() ? mirrors.enclosing(namespace.tree().existing(file)) : null;
+    MirrorRow.Pending pending = mirror == null ? null : mirror.row().pending();
+    if (mirror != null && pending != null && pending.transaction() == transaction) {
+      setLastCommits(pending.begin().names(), mirror.row().id(), now);
+      namespace.set(
+          MirrorTables.MIRRORS,
+          mirror.directory(),
+          mirror.row().with(pending.begin().progress()).withPending(null));
+    }
+  }
+
+  /**
+   * Records sequences that were committed on the source of a mirror, and fences the undecided
+   * transactions up to them.
+   *
+   * @param mirror the mirror's id. A commit from before the mirror is replaced even by a lower
+   *     sequence, because a failback discards it.
+   */
+  public void setLastCommits(List<NamedCommit> commits, long mirror, Stamp now) {
+    for (NamedCommit each : commits) {
+      TransactionRow last = index.lastCommit(each.name());
+      if (last == null || last.id() < mirror || last.status().sequence() < each.sequence()) {
+        if (each.sequence() > index.lastSequence(each.name())) {
+          index
+              .named(each.name(), each.sequence() + 1)
+              .forEach(row -> abort(row, State.FENCED, now));
+        }
+        long id = counters.getAndIncrement(Counter.NEXT_FILE);
+        TransactionStatus status =
+            new TransactionStatus(
+                id,
+                each.name(),
+                each.sequence(),
+                State.COMMITTED,
+                now.wallMillis(),
+                now.wallMillis(),
+                List.of());
+        tables.putLastCommit(new TransactionRow(status, now.clusterTimeMillis(), 0));
+      }
+    }
   }
 
   /** Aborts the transactions whose deadline has passed, and forgets old decisions. */

@@ -8,6 +8,7 @@ import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FeedPosition;
 import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.wire.codec.EventDetailCodec;
 import java.util.Optional;
 
 /** Encodes the rows of change feeds. */
@@ -31,6 +32,7 @@ public final class FeedCodecs {
         .setNext(row.end().number())
         .setBytes(row.bytes())
         .setRetired(row.retired())
+        .setDetailed(row.detailed())
         .build();
   }
 
@@ -41,7 +43,8 @@ public final class FeedCodecs {
         new FeedPosition(from.getId(), from.getStartedMillis(), from.getNext()),
         from.getFirst(),
         from.getBytes(),
-        from.getRetired());
+        from.getRetired(),
+        from.getDetailed());
   }
 
   private static FeedRows.EventRow write(EventRow row) {
@@ -62,6 +65,7 @@ public final class FeedCodecs {
     Optional.ofNullable(row.permissionBefore())
         .map(SecurityRowCodecs::write)
         .ifPresent(to::setPermissionBefore);
+    Optional.ofNullable(row.detail()).map(EventDetailCodec::encode).ifPresent(to::setDetail);
     return to.build();
   }
 
@@ -79,7 +83,8 @@ public final class FeedCodecs {
         from.hasPlace() ? read(from.getPlace()) : null,
         from.hasFrom() ? read(from.getFrom()) : null,
         from.hasPermissionBefore() ? SecurityRowCodecs.read(from.getPermissionBefore()) : null,
-        from.getClusterTimeMillis());
+        from.getClusterTimeMillis(),
+        from.hasDetail() ? EventDetailCodec.decode(from.getDetail()) : null);
   }
 
   private static FeedRows.EventRow.Place write(EventRow.Place place) {

@@ -162,6 +162,7 @@ public final class OutcomeCodec {
             .setStart(chunk.start())
             .setCapacity(chunk.capacity())
             .setRecordBytesMax(chunk.recordBytesMax())
+            .setMirrorVersion(chunk.mirrorVersion())
             .addAllReplicas(chunk.replicas().stream().map(Part::write).toList());
     ChunkDescription.Predecessor predecessor = chunk.predecessor();
     if (predecessor != null) {
@@ -193,7 +194,8 @@ public final class OutcomeCodec {
                     Part.read(predecessor.getSealedAt()),
                     predecessor.getValidList().stream().map(Part::read).toList())
                 : null,
-            from.getRecordBytesMax()),
+            from.getRecordBytesMax(),
+            from.getMirrorVersion()),
         from.hasSealedAt() ? Part.read(from.getSealedAt()) : null);
   }
 }

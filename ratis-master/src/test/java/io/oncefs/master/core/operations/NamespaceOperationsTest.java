@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.SecurityChange;
 import io.oncefs.protocol.TierChange;
 import java.util.stream.Collectors;
@@ -20,7 +21,7 @@ class NamespaceOperationsTest {
                 SecurityChange.class,
                 TierChange.class)
             .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
-            .filter(Class::isRecord)
+            .filter(type -> type.isRecord() && type != MirrorChange.class)
             .collect(Collectors.toSet()),
         NamespaceOperations.types());
   }

@@ -3,8 +3,10 @@ package io.oncefs.client.session.write;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkReply.Done;
 import io.oncefs.protocol.ChunkReply.WriterPage;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.ListWriters;
 import io.oncefs.protocol.ChunkRequest.RemoveWriter;
 import io.oncefs.protocol.WriterRow;
@@ -41,5 +43,15 @@ public final class WriterAdmin {
   /** Raises the epoch if it is still {@code holder}, which fences that incarnation. */
   public CompletableFuture<WriterRow> fence(WriterId writer, WriterEpoch holder) {
     return new WriterOpener(context, tails, writer).raise(holder);
+  }
+
+  /** Appends the records of a mirror's source, with their writers. */
+  public CompletableFuture<Done> replay(long version, Batch batch) {
+    return PrimaryCall.ask(
+        context,
+        tails,
+        chunk -> new ChunkRequest.Replay(chunk, version, batch),
+        Done.class,
+        context.deadline());
   }
 }

@@ -204,4 +204,14 @@ public final class ClusterOptions implements MastersOrigin {
       line.getErr().println();
     }
   }
+
+  /**
+   * Makes a command that runs as a daemon log like a server, and applies the client settings to
+   * every cluster that it connects to.
+   */
+  public void startDaemon() throws CommandFailure {
+    Settings settings = settings(Section.CLIENT);
+    settings.startLogging();
+    settings.useClientSettings();
+  }
 }

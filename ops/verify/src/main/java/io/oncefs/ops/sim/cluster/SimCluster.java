@@ -23,8 +23,11 @@ import java.util.function.Function;
 /** A simulated cluster of masters, chunkservers and clients on one event queue. */
 public final class SimCluster {
   private static final long ASK_NANOS = 1_000_000_000L;
+
+  /** The id of the first cluster, which is the only one with tiers. */
   static final ClusterId ID = new ClusterId(new Id128(1, 1));
 
+  final ClusterId id;
   public final SimScheduler scheduler;
   public final SimNetwork network;
   public final SimRaft raft;
@@ -52,7 +55,22 @@ public final class SimCluster {
 
   public SimCluster(
       long seed, int masterCount, int serverCount, Set<Fault> expected, FaultHandler faults) {
-    this.scheduler = new SimScheduler(seed);
+    this(new SimScheduler(seed), 1, masterCount, serverCount, expected, faults);
+  }
+
+  /**
+   * Creates a cluster with a network of its own on an existing event queue. No other one may have
+   * its number.
+   */
+  public SimCluster(
+      SimScheduler scheduler,
+      int number,
+      int masterCount,
+      int serverCount,
+      Set<Fault> expected,
+      FaultHandler faults) {
+    this.id = new ClusterId(new Id128(1, number));
+    this.scheduler = scheduler;
     this.bucket = new SimBucket(scheduler);
     this.raft = new SimRaft(scheduler, masterCount, oracle);
     this.network = new SimNetwork(scheduler, raft.coverage, durabilityOracle);

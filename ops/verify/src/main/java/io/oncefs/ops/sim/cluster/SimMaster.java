@@ -73,7 +73,7 @@ public final class SimMaster extends SimNode {
     NodeSettings settings =
         new NodeSettings(
             id,
-            SimCluster.ID,
+            cluster.id,
             addresses::get,
             "simulated",
             DEFAULTS,

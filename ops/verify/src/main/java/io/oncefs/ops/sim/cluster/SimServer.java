@@ -67,7 +67,7 @@ public final class SimServer extends SimNode {
     this.cluster = cluster;
     this.faults = faults;
     this.id = id;
-    this.disk = new MemoryDisk(SimCluster.ID, id);
+    this.disk = new MemoryDisk(cluster.id, id);
     disk.setCapacity(CAPACITY_BYTES);
   }
 
@@ -125,7 +125,7 @@ public final class SimServer extends SimNode {
   public void replaceDisk(StoreId freshId) {
     Checks.invariant(!isUp(), "%s runs on the disk that is to be replaced", address);
     id = freshId;
-    disk = new MemoryDisk(SimCluster.ID, freshId);
+    disk = new MemoryDisk(cluster.id, freshId);
     disk.setCapacity(CAPACITY_BYTES);
   }
 

@@ -133,6 +133,13 @@ public enum CoverageProbe {
   FEED_RENAME_IN_LISTING("a directory was renamed while a watcher was listing"),
   FEED_REVEALED("a change of permissions revealed a directory to a watcher"),
   FEED_EXPIRED("the cursor of a watcher expired"),
+  // Only the workloads with a mirror reach the following branches.
+  MIRROR_TAKEN_OVER("a second process took over a mirror"),
+  MIRROR_CUT("a copy followed a truncation of its source"),
+  MIRROR_SKIPPED("a source was trimmed beyond the end of its copy"),
+  MIRROR_REFUSED_WRITER("the tail of a copy refused an ordinary writer"),
+  MIRROR_DUPLICATE("a promoted copy recognized a record from its source"),
+  MIRROR_RESUMED("a writer appended to a promoted copy what the mirror had not copied"),
   // Only the bank workload reaches the branches from here on.
   TRANSFER_DUPLICATE("a sequence was run again after its commit"),
   TRANSFER_RESUMED("a sequence was run again while it was prepared"),
@@ -171,7 +178,12 @@ public enum CoverageProbe {
 
   /** Returns whether only the workload with change feeds can reach it. */
   public boolean needsFeed() {
-    return compareTo(FEED_RESUMED) >= 0 && !needsBank();
+    return compareTo(FEED_RESUMED) >= 0 && compareTo(MIRROR_TAKEN_OVER) < 0;
+  }
+
+  /** Returns whether only the workloads with a mirror can reach it. */
+  public boolean needsMirror() {
+    return compareTo(MIRROR_TAKEN_OVER) >= 0 && !needsBank();
   }
 
   /** Returns whether only the bank workload can reach it. */

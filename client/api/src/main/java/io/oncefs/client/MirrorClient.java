@@ -1,0 +1,62 @@
+package io.oncefs.client;
+
+import io.oncefs.client.mirror.MirrorSettings;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.runtime.Host;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+
+/** Starts, lists and promotes the mirrors into a cluster. */
+final class MirrorClient {
+  private final Host host;
+  private final ClusterSession session;
+
+  MirrorClient(Host host, ClusterSession session) {
+    this.host = host;
+    this.session = session;
+  }
+
+  Mirror start(ClusterSession source, String sourcePath, String path, long bytesPerSecond)
+      throws OnceFsException {
+    if (bytesPerSecond < 0) {
+      throw new InvalidArgument("the bandwidth must not be negative: " + bytesPerSecond);
+    }
+    return new Mirror(
+        new MirrorSettings(TextChecks.path(sourcePath), TextChecks.path(path), bytesPerSecond),
+        host,
+        source,
+        session);
+  }
+
+  List<MirrorInfo> list() throws OnceFsException {
+    return ExceptionMapper.await(
+            session.ask(new MasterRequest.ListMirrors(""), MasterReply.Mirrors.class))
+        .mirrors()
+        .stream()
+        .map(
+            each ->
+                new MirrorInfo(
+                    each.path(),
+                    each.source(),
+                    MirrorInfo.State.valueOf(each.phase().name()),
+                    Instant.ofEpochMilli(each.heartbeatMillis()),
+                    Instant.ofEpochMilli(each.currentMillis()),
+                    each.skippedBytes(),
+                    each.problem()))
+        .sorted(Comparator.comparing(MirrorInfo::path))
+        .toList();
+  }
+
+  void promote(String path, boolean force) throws OnceFsException {
+    String checked = TextChecks.path(path);
+    ExceptionMapper.await(
+        session.change(
+            id -> new MirrorChange(id, checked, 0, List.of(new MirrorStep.Promote(force))),
+            MasterReply.Status.class));
+  }
+}

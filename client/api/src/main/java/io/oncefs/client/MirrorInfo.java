@@ -1,0 +1,36 @@
+package io.oncefs.client;
+
+import java.time.Instant;
+
+/**
+ * The state of a mirror, as its target cluster records it. Times are the wall clock of that
+ * cluster's leading master.
+ *
+ * @param path the directory on the target cluster
+ * @param source the directory on the source cluster
+ * @param lastHeartbeat when its process last reported
+ * @param currentAsOf the mirror has everything that the source had at this time; until the first
+ *     copy is complete, when it began
+ * @param skippedBytes the bytes that the source trimmed before they could be copied
+ * @param problem why it cannot continue; empty if no problem was reported
+ */
+public record MirrorInfo(
+    String path,
+    String source,
+    State state,
+    Instant lastHeartbeat,
+    Instant currentAsOf,
+    long skippedBytes,
+    String problem) {
+  /** The states of a mirror, in their order. */
+  public enum State {
+    /** The first copy is incomplete. */
+    COPYING,
+    /** The first copy is complete, so the mirror can be promoted. */
+    FOLLOWING,
+    /** A promotion has begun, and completes when it is repeated. */
+    PROMOTING,
+    /** The tree is writable, and no longer follows its source. */
+    PROMOTED
+  }
+}

@@ -1,0 +1,152 @@
+package io.oncefs.client.mirror;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorStep;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Polls a source file that may still grow, and knows how current its copy is. */
+final class ActiveFile {
+  static final long UNKNOWN = Long.MIN_VALUE;
+
+  private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  /** A file is polled after this fraction of the time for which it has been idle. */
+  private static final int IDLE_SHARE = 8;
+
+  final FileCopy copy;
+  private final Link link;
+
+  /** The copy has everything that the source had at this time. */
+  private long currentNanos;
+
+  /** The oldest measured length that the copy has yet to reach; null if there is none. */
+  private @Nullable Measurement pending;
+
+  private long grewNanos;
+  private long dueNanos;
+  private boolean gone;
+  private MirrorStep.@Nullable Settle settle;
+
+  /** A length that the source had at some instant between two times. */
+  private record Measurement(Prefix prefix, long beganNanos, long endedNanos) {}
+
+  ActiveFile(Link link, FileCopy copy, long currentNanos) {
+    this.link = link;
+    this.copy = copy;
+    this.currentNanos = currentNanos;
+    this.grewNanos = link.now();
+    this.dueNanos = grewNanos;
+  }
+
+  long currentNanos() {
+    return currentNanos;
+  }
+
+  long dueNanos() {
+    return dueNanos;
+  }
+
+  /** Returns whether the source has left the trash, so that it can never be read again. */
+  boolean isGone() {
+    return gone;
+  }
+
+  /** Returns the step that settles the copy, if the last poll has found it complete. */
+  MirrorStep.@Nullable Settle settle() {
+    return settle;
+  }
+
+  /**
+   * Tells it that every event from before this time is applied. So no commit that was seen earlier
+   * is outstanding.
+   */
+  void onFeedApplied(long nanos) {
+    if (pending != null && pending.endedNanos() <= nanos) {
+      copy.release(pending.prefix());
+    }
+  }
+
+  /** Copies what the source has now, up to about {@code bytesMax}. */
+  CompletableFuture<Void> poll(long bytesMax) {
+    long began = link.now();
+    long before = copy.length();
+    settle = null;
+    return unlessGone(
+        link.atSource(cluster -> cluster.measure(copy.source, Long.MAX_VALUE))
+            .thenCompose(
+                measured -> {
+                  Prefix goal =
+                      new Prefix(measured.length(), measured.layout().truncations().count());
+                  Measurement measurement = new Measurement(goal, began, link.now());
+                  return copy.copy(goal, bytesMax)
+                      .thenCompose(
+                          copied -> {
+                            grewNanos = copy.length() != before ? link.now() : grewNanos;
+                            boolean complete = noteProgress(measurement);
+                            dueNanos =
+                                link.now()
+                                    + (complete
+                                        ? Math.max(
+                                            PAUSE_NANOS_MIN,
+                                            Math.min(
+                                                PAUSE_NANOS_MAX,
+                                                (link.now() - grewNanos) / IDLE_SHARE))
+                                        : 0);
+                            return sealIfIdle(measured.layout().openTail());
+                          })
+                      .thenCompose(done -> copy.settle(measured.layout()))
+                      .thenAccept(step -> settle = step.orElse(null));
+                }));
+  }
+
+  /** Copies a prefix completely, and releases it first. */
+  CompletableFuture<Void> copyAll(Prefix prefix) {
+    copy.release(prefix);
+    grewNanos = link.now();
+    return unlessGone(copy.copy(prefix, Long.MAX_VALUE));
+  }
+
+  /** Returns whether the copy has reached the latest measurement. */
+  private boolean noteProgress(Measurement latest) {
+    if (copy.length() >= copy.endOf(latest.prefix())) {
+      currentNanos = latest.beganNanos();
+      pending = null;
+      return true;
+    } else if (pending == null || copy.length() >= copy.endOf(pending.prefix())) {
+      currentNanos = pending == null ? currentNanos : pending.beganNanos();
+      pending = latest;
+    }
+    return false;
+  }
+
+  private CompletableFuture<?> sealIfIdle(@Nullable ChunkInfo tail) {
+    return tail == null || link.now() - grewNanos < link.settings.idleSealNanos()
+        ? Link.done()
+        : link.askSource(
+                new MasterRequest.SealChunk(
+                    tail.description().chunk(), MasterRequest.SealReason.REQUESTED, null, false),
+                MasterReply.SealDecided.class)
+            .handle((decided, failed) -> grewNanos = link.now());
+  }
+
+  private CompletableFuture<Void> unlessGone(CompletableFuture<Void> work) {
+    return work.exceptionallyCompose(
+        thrown -> {
+          gone = OperationFailed.failureOf(thrown).kind() == Failure.Kind.NOT_FOUND;
+          if (!gone) {
+            return CompletableFuture.failedFuture(thrown);
+          }
+          // The event of its deletion follows.
+          currentNanos = Long.MAX_VALUE;
+          dueNanos = link.now() + PAUSE_NANOS_MAX;
+          return Link.done();
+        });
+  }
+}

@@ -1,0 +1,91 @@
+package io.oncefs.client.mirror;
+
+import io.oncefs.client.core.FeedReader.Delivery;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.FeedEvent;
+import io.oncefs.protocol.NamedCommit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Consecutive transactions of the source that become one transaction of the target. */
+final class CommitGroup {
+  /** The bytes that the transactions have appended to one file, without a gap. */
+  record Range(Prefix before, Prefix after) {
+    long bytes() {
+      return after.length() - before.length();
+    }
+  }
+
+  final Map<FileId, Range> ranges = new LinkedHashMap<>();
+  private final Map<String, NamedCommit> names = new LinkedHashMap<>();
+  private int events;
+  private long bytes;
+
+  /**
+   * Takes the first transaction of events that start with a commit, and the following ones as long
+   * as the group stays small.
+   */
+  CommitGroup(List<Delivery> available) {
+    List<FeedEvent> next = transactionAt(available, 0);
+    while (!next.isEmpty() && (events == 0 || fits(next))) {
+      next.forEach(this::add);
+      next = transactionAt(available, events);
+    }
+  }
+
+  private static List<FeedEvent> transactionAt(List<Delivery> available, int index) {
+    long id = index < available.size() ? available.get(index).event().subject().transaction() : 0;
+    return available.subList(index, available.size()).stream()
+        .map(Delivery::event)
+        .takeWhile(each -> id != 0 && each.subject().transaction() == id)
+        .toList();
+  }
+
+  private boolean fits(List<FeedEvent> parts) {
+    long added = 0;
+    for (FeedEvent each : parts) {
+      Range range = rangeOf(each);
+      Range earlier = ranges.get(each.subject().file());
+      added += range.bytes();
+      if ((earlier != null && !earlier.after().equals(range.before()))
+          || (earlier == null ? 0 : earlier.bytes()) + range.bytes()
+              > Limits.ROUND_BYTES_PER_FILE_MAX) {
+        return false;
+      }
+    }
+    return bytes + added <= Limits.SMALL_TRANSACTION_BYTES_MAX
+        && events + parts.size() <= Limits.TRANSACTION_PARTS_MAX;
+  }
+
+  private void add(FeedEvent part) {
+    ranges.merge(
+        part.subject().file(),
+        rangeOf(part),
+        (earlier, later) -> new Range(earlier.before(), later.after()));
+    NamedCommit name = NamespaceReplay.detailOf(part).commit();
+    if (name != null) {
+      names.put(name.name(), name);
+    }
+    bytes += part.subject().length();
+    events++;
+  }
+
+  private static Range rangeOf(FeedEvent part) {
+    long truncations = NamespaceReplay.detailOf(part).truncations();
+    long offset = part.subject().offset();
+    return new Range(
+        new Prefix(offset, truncations), new Prefix(offset + part.subject().length(), truncations));
+  }
+
+  /** Returns how many events it has taken. */
+  int events() {
+    return events;
+  }
+
+  /** Returns the last sequence of each name. */
+  List<NamedCommit> names() {
+    return List.copyOf(names.values());
+  }
+}

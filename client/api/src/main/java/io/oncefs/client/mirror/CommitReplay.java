@@ -1,0 +1,187 @@
+package io.oncefs.client.mirror;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.TransactionChange.NewPart;
+import io.oncefs.protocol.TransactionChange.SmallPart;
+import io.oncefs.protocol.TransactionStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Applies a group of commits. It brings each copy to the offset of its part, and then appends all
+ * parts in one transaction, whose commit also records the names and the mirror's progress. Bytes
+ * that the source has since cut off or trimmed are left out.
+ */
+final class CommitReplay {
+  private final Link link;
+  private final ActiveFiles active;
+  private final CommitGroup group;
+  private final MirrorStep.Progress progress;
+  private final List<Part> parts = new ArrayList<>();
+
+  private record Part(FileCopy copy, long start, long end) {
+    long bytes() {
+      return end - start;
+    }
+  }
+
+  CommitReplay(Link link, ActiveFiles active, CommitGroup group, MirrorStep.Progress progress) {
+    this.link = link;
+    this.active = active;
+    this.group = group;
+    this.progress = progress;
+  }
+
+  CompletableFuture<Void> run() {
+    Set<FileId> sources = group.ranges.keySet();
+    return active
+        .activate(sources.stream().map(each -> new MirrorStep.Activate(each, null)).toList())
+        .thenCompose(
+            activated ->
+                link.inParallel(
+                    active.among(sources), each -> each.copyAll(rangeOf(each).before())))
+        .thenCompose(copied -> link.apply(chooseParts(active.among(sources))))
+        .thenCompose(
+            removed ->
+                parts.isEmpty()
+                    ? link.apply(List.of(new MirrorStep.SetNames(group.names()), progress))
+                    : commit());
+  }
+
+  private CommitGroup.Range rangeOf(ActiveFile file) {
+    return Objects.requireNonNull(group.ranges.get(file.copy.source));
+  }
+
+  /**
+   * Returns the steps that remove the copies whose parts are gone, so that no file shows a commit
+   * as missing.
+   */
+  private List<MirrorStep> chooseParts(List<ActiveFile> files) {
+    List<MirrorStep> removals = new ArrayList<>();
+    for (ActiveFile each : files) {
+      long end = each.copy.endOf(rangeOf(each).after());
+      if (each.isGone()) {
+        removals.add(new MirrorStep.RemoveFile(each.copy.source));
+        active.forget(each.copy.source);
+      } else if (each.copy.length() < end) {
+        parts.add(new Part(each.copy, each.copy.length(), end));
+      }
+    }
+    return removals;
+  }
+
+  private CompletableFuture<Void> commit() {
+    boolean small =
+        parts.stream().allMatch(each -> each.bytes() <= Limits.ROUND_BYTES_PER_FILE_MAX)
+            && parts.stream().mapToLong(Part::bytes).sum() <= Limits.SMALL_TRANSACTION_BYTES_MAX;
+    return link.step(new MirrorStep.Begin(group.names(), progress), MasterReply.Transaction.class)
+        .thenCompose(
+            begun -> small ? commitSmall(begun.status().id()) : commitStaged(begun.status().id()))
+        .thenCompose(
+            status -> {
+              if (status.state() != TransactionStatus.State.COMMITTED) {
+                return Link.retry(
+                    "target: transaction " + status.id() + " of the mirror was aborted");
+              }
+              parts.forEach(each -> each.copy().committedTo(each.end()));
+              return Link.done();
+            });
+  }
+
+  private CompletableFuture<TransactionStatus> commitSmall(long transaction) {
+    List<SmallPart> contents = new ArrayList<>();
+    return link.inParallel(
+            parts,
+            part -> {
+              List<Slice> pieces = new ArrayList<>();
+              return forEachPiece(part, piece -> completedFuture(pieces.add(piece)))
+                  .thenRun(
+                      () -> {
+                        Slice bytes = ReplayBuilder.join(pieces);
+                        contents.add(new SmallPart(part.copy().target, bytes, bytes.crc32c()));
+                      });
+            })
+        .thenCompose(
+            read ->
+                step(id -> new TransactionChange.CommitSmallTransaction(id, transaction, contents)))
+        .exceptionallyCompose(
+            thrown ->
+                OperationFailed.failureOf(thrown).kind() == Failure.Kind.PRECONDITION_FAILED
+                    ? commitStaged(transaction)
+                    : CompletableFuture.failedFuture(thrown));
+  }
+
+  private CompletableFuture<TransactionStatus> commitStaged(long transaction) {
+    List<NewPart> added =
+        parts.stream()
+            .map(each -> new NewPart(each.copy().target, each.copy().chunkBytes))
+            .toList();
+    List<Long> lengths = parts.stream().map(Part::bytes).toList();
+    return step(id -> new TransactionChange.AddTransactionParts(id, transaction, added))
+        .thenCompose(
+            status ->
+                status.state().isDecided()
+                    ? completedFuture(status)
+                    : link.inParallel(
+                            IntStream.range(0, parts.size()).boxed().toList(),
+                            i -> stage(parts.get(i), status.parts().get(i).staged()))
+                        .thenCompose(
+                            staged ->
+                                step(
+                                    id ->
+                                        new TransactionChange.CommitTransaction(
+                                            id, transaction, lengths))));
+  }
+
+  private CompletableFuture<Void> stage(Part part, FileId staged) {
+    return link.atTarget(
+            cluster ->
+                cluster
+                    .appender(staged, WriterSettings.DEFAULT)
+                    .thenApply(appender -> Map.entry(cluster, appender)))
+        .thenCompose(
+            opened ->
+                forEachPiece(
+                        part, piece -> link.atTarget(cluster -> opened.getValue().append(piece)))
+                    .whenComplete((written, thrown) -> opened.getKey().close(opened.getValue())));
+  }
+
+  /** Reads a part in pieces that each fit into one record. */
+  private CompletableFuture<Void> forEachPiece(
+      Part part, Function<Slice, CompletableFuture<?>> consumer) {
+    long[] at = {part.start()};
+    return link.repeat(
+        () ->
+            part.copy()
+                .read(at[0], Math.min(part.end(), at[0] + part.copy().chunkBytes))
+                .thenCompose(
+                    piece -> {
+                      at[0] += piece.length();
+                      return consumer.apply(piece).thenApply(consumed -> at[0] < part.end());
+                    }));
+  }
+
+  private CompletableFuture<TransactionStatus> step(
+      Function<RequestId, MasterRequest.Change> step) {
+    return link.atTarget(cluster -> cluster.change(step, MasterReply.Transaction.class))
+        .thenApply(MasterReply.Transaction::status);
+  }
+}

@@ -1,0 +1,218 @@
+package io.oncefs.client.mirror;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.Host;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects one session of a mirror to both clusters. Its futures complete on the mirror's loop, on
+ * which its methods must be called. After {@link #abandon}, every further call fails, which ends
+ * the session's remaining work.
+ */
+final class Link {
+  /** The files that are copied at once. */
+  private static final int PARALLEL_MAX = 32;
+
+  /** The approximate size of one change, far below the limit of a request. */
+  private static final int CHANGE_BYTES = 1 << 20;
+
+  private static final int STEP_BYTES = 512;
+
+  final MirrorSettings settings;
+  private final Clock clock;
+  private final EventLoop loop;
+  private final ClusterSession source;
+  private final ClusterSession target;
+  private final long session;
+  private @Nullable Failure abandoned;
+
+  /** When the bytes that were read so far are within the limit on bandwidth. */
+  private long paidUntilNanos;
+
+  Link(
+      MirrorSettings settings,
+      Host host,
+      EventLoop loop,
+      ClusterSession source,
+      ClusterSession target) {
+    this.settings = settings;
+    this.clock = host.clock();
+    this.loop = loop;
+    this.source = source;
+    this.target = target;
+    this.session = host.entropy().nextLong();
+    this.paidUntilNanos = clock.nanos();
+  }
+
+  long now() {
+    return clock.nanos();
+  }
+
+  void abandon(Failure cause) {
+    abandoned = abandoned == null ? cause : abandoned;
+  }
+
+  <T> CompletableFuture<T> atSource(Function<ClusterSession, CompletableFuture<T>> call) {
+    return call("source", source, call);
+  }
+
+  <T> CompletableFuture<T> atTarget(Function<ClusterSession, CompletableFuture<T>> call) {
+    return call("target", target, call);
+  }
+
+  private <T> CompletableFuture<T> call(
+      String side, ClusterSession cluster, Function<ClusterSession, CompletableFuture<T>> call) {
+    if (abandoned != null) {
+      return OperationFailed.future(abandoned);
+    }
+    return call.apply(cluster)
+        .whenCompleteAsync((value, thrown) -> {}, loop)
+        .exceptionallyCompose(
+            thrown -> {
+              Failure failure = OperationFailed.failureOf(thrown);
+              return OperationFailed.future(
+                  Failure.of(failure.kind(), side + ": " + failure.message()));
+            });
+  }
+
+  <R extends MasterReply> CompletableFuture<R> askSource(MasterRequest request, Class<R> expected) {
+    return atSource(cluster -> cluster.askInBackground(request, expected));
+  }
+
+  <R extends MasterReply> CompletableFuture<R> askTarget(MasterRequest request, Class<R> expected) {
+    return atTarget(cluster -> cluster.askInBackground(request, expected));
+  }
+
+  <R extends MasterReply> CompletableFuture<R> step(MirrorStep step, Class<R> expected) {
+    return change(List.of(step), expected);
+  }
+
+  private <R extends MasterReply> CompletableFuture<R> change(
+      List<MirrorStep> steps, Class<R> expected) {
+    return atTarget(
+        cluster ->
+            cluster.change(
+                id -> new MirrorChange(id, settings.target(), session, steps), expected));
+  }
+
+  /** Applies steps at the target, in as few changes as their size allows. */
+  CompletableFuture<Void> apply(List<? extends MirrorStep> steps) {
+    int count = 0;
+    for (long bytes = 0; count < steps.size() && bytes < CHANGE_BYTES; count++) {
+      bytes += bytesOf(steps.get(count));
+    }
+    // The progress after a step must be in the same log entry.
+    int end =
+        count < steps.size() && steps.get(count) instanceof MirrorStep.Progress ? count + 1 : count;
+    return end == 0
+        ? done()
+        : change(List.copyOf(steps.subList(0, end)), MasterReply.Status.class)
+            .thenCompose(reply -> apply(steps.subList(end, steps.size())));
+  }
+
+  private static long bytesOf(MirrorStep step) {
+    if (step instanceof MirrorStep.PlaceFile place) {
+      return STEP_BYTES + place.path().length() + place.state().bytes();
+    }
+    return step instanceof MirrorStep.PlaceDirectory place
+        ? STEP_BYTES + place.path().length() + place.from().length() + place.state().bytes()
+        : STEP_BYTES;
+  }
+
+  /** Completes when these bytes, which were just read, are within the limit on bandwidth. */
+  CompletableFuture<Void> pay(long bytes) {
+    if (settings.bytesPerSecond() == 0) {
+      return done();
+    }
+    long burstNanos = TimeUnit.MILLISECONDS.toNanos(100);
+    paidUntilNanos =
+        Math.max(paidUntilNanos, now() - burstNanos)
+            + (long) (bytes * 1e9 / settings.bytesPerSecond());
+    return pause(paidUntilNanos - now());
+  }
+
+  CompletableFuture<Void> pause(long nanos) {
+    CompletableFuture<Void> elapsed = new CompletableFuture<>();
+    loop.after(Math.max(0, nanos), () -> elapsed.complete(null));
+    return elapsed;
+  }
+
+  /** Runs an operation until it yields false or fails. */
+  CompletableFuture<Void> repeat(Supplier<CompletableFuture<Boolean>> operation) {
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    repeat(operation, result);
+    return result;
+  }
+
+  private void repeat(
+      Supplier<CompletableFuture<Boolean>> operation, CompletableFuture<Void> result) {
+    var unused =
+        done()
+            .thenCompose(start -> operation.get())
+            .whenComplete(
+                (again, thrown) -> {
+                  if (thrown != null) {
+                    result.completeExceptionally(thrown);
+                  } else if (again) {
+                    loop.execute(() -> repeat(operation, result));
+                  } else {
+                    result.complete(null);
+                  }
+                });
+  }
+
+  /** Runs an operation on each item, in order. */
+  <T> CompletableFuture<Void> inOrder(
+      Iterator<T> items, Function<T, CompletableFuture<?>> operation) {
+    return repeat(
+        () ->
+            items.hasNext()
+                ? operation.apply(items.next()).thenApply(value -> true)
+                : completedFuture(false));
+  }
+
+  /** Runs an operation on each item, several at a time. Fails as soon as one of them does. */
+  <T> CompletableFuture<Void> inParallel(
+      Collection<T> items, Function<T, CompletableFuture<?>> operation) {
+    Iterator<T> remaining = List.copyOf(items).iterator();
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    CompletableFuture<?>[] workers = new CompletableFuture<?>[Math.min(items.size(), PARALLEL_MAX)];
+    for (int i = 0; i < workers.length; i++) {
+      workers[i] =
+          inOrder(remaining, operation)
+              .exceptionally(
+                  thrown -> {
+                    result.completeExceptionally(thrown);
+                    return null;
+                  });
+    }
+    var unused = CompletableFuture.allOf(workers).thenRun(() -> result.complete(null));
+    return result;
+  }
+
+  static CompletableFuture<Void> done() {
+    return completedFuture(null);
+  }
+
+  /** Returns a failure after which the mirror starts again from the target's state. */
+  static <T> CompletableFuture<T> retry(String problem) {
+    return OperationFailed.future(Failure.of(Failure.Kind.STALE, problem));
+  }
+}

@@ -1,0 +1,151 @@
+package io.oncefs.client.mirror;
+
+import io.oncefs.client.core.Backoff;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.Host;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Keeps a mirror running: it starts a new {@link MirrorSession} after every failure that may pass.
+ * While another process holds the mirror, this one waits to take over. Thread-safe.
+ */
+public final class MirrorProcess implements AutoCloseable {
+  private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+  private final MirrorSettings settings;
+  private final Host host;
+  private final ClusterSession source;
+  private final ClusterSession target;
+  private final Consumer<String> log;
+  private final EventLoop loop;
+  private final Backoff backoff;
+  private final long holder;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private String lastMessage = "";
+
+  /**
+   * @param log receives a line whenever the state changes, on the mirror's loop
+   */
+  public MirrorProcess(
+      MirrorSettings settings,
+      Host host,
+      ClusterSession source,
+      ClusterSession target,
+      Consumer<String> log) {
+    this.settings = settings;
+    this.host = host;
+    this.source = source;
+    this.target = target;
+    this.log = log;
+    this.loop = host.newLoop("oncefs-mirror");
+    this.backoff = new Backoff(RETRY_NANOS_MIN, RETRY_NANOS_MAX, host.entropy().nextLong());
+    this.holder = host.entropy().nextLong();
+  }
+
+  /**
+   * Starts it. The future succeeds when the target is promoted, and fails if the mirror can never
+   * continue or is closed.
+   */
+  public CompletableFuture<Void> start() {
+    loop.execute(this::attach);
+    return ended;
+  }
+
+  private Link newLink() {
+    return new Link(settings, host, loop, source, target);
+  }
+
+  private void attach() {
+    Link link = newLink();
+    MirrorSession session = new MirrorSession(link, holder);
+    whenFailed(
+        session
+            .attach()
+            .thenAccept(
+                status -> {
+                  say("mirroring " + settings.source() + " to " + settings.target());
+                  whenFailed(
+                      session.follow(status),
+                      failure -> {
+                        link.abandon(failure);
+                        if (session.hasProgressed()) {
+                          backoff.reset();
+                        }
+                        onFailure(failure, true);
+                      });
+                }),
+        failure -> onFailure(failure, failure.isTransient()));
+  }
+
+  private void whenFailed(CompletableFuture<?> work, Consumer<Failure> handler) {
+    var unused =
+        work.exceptionally(
+            thrown -> {
+              // On the loop, an unexpected exception is reported as a fault.
+              loop.execute(() -> handler.accept(OperationFailed.failureOf(thrown)));
+              return null;
+            });
+  }
+
+  /** A failure is final only if it keeps a new session from attaching. */
+  private void onFailure(Failure failure, boolean retry) {
+    if (failure.kind() == Failure.Kind.FINISHED && !retry) {
+      ended.complete(null);
+    } else if (failure.kind() == Failure.Kind.PRECONDITION_FAILED) {
+      say("waiting: " + failure.message());
+      loop.after(backoff.nextNanos(), this::attach);
+    } else {
+      Failure explained = explain(failure);
+      var unused =
+          newLink()
+              .step(new MirrorStep.Report(explained.message()), MasterReply.Status.class)
+              .whenComplete(
+                  (reported, thrown) -> {
+                    if (retry) {
+                      loop.after(backoff.nextNanos(), this::attach);
+                    } else {
+                      ended.completeExceptionally(new OperationFailed(explained));
+                    }
+                  });
+      if (retry && failure.kind() != Failure.Kind.FINISHED) {
+        say("retrying: " + explained.message());
+      }
+    }
+  }
+
+  private Failure explain(Failure failure) {
+    return failure.kind() != Failure.Kind.CURSOR_EXPIRED
+        ? failure
+        : Failure.of(
+            failure.kind(),
+            "the feed of "
+                + settings.source()
+                + " does not continue where "
+                + settings.target()
+                + " ends: it is another cluster's, or it was disabled, restored or has dropped the"
+                + " events; mirror into a new directory");
+  }
+
+  private void say(String message) {
+    if (!message.equals(lastMessage)) {
+      lastMessage = message;
+      log.accept(message);
+    }
+  }
+
+  /** Stops it. It leaves the clusters' sessions open. */
+  @Override
+  public void close() {
+    loop.close();
+    ended.completeExceptionally(
+        new OperationFailed(Failure.of(Failure.Kind.CLOSED, "the mirror was closed")));
+  }
+}

@@ -1,0 +1,228 @@
+package io.oncefs.client.mirror;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.FeedCursor;
+import io.oncefs.client.core.FeedReader;
+import io.oncefs.client.core.FeedReader.Delivery;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.protocol.FeedPosition;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorStatus;
+import io.oncefs.protocol.MirrorStep;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a mirror from one attachment until the first failure. It starts from what the target has
+ * recorded, so it needs no recovery of its own.
+ */
+final class MirrorSession {
+  private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Link link;
+  private final MirrorSettings settings;
+  private final long holder;
+  private final ActiveFiles active;
+  private boolean stagingCleared;
+  private boolean progressed;
+
+  MirrorSession(Link link, long holder) {
+    this.link = link;
+    this.settings = link.settings;
+    this.holder = holder;
+    this.active = new ActiveFiles(link);
+  }
+
+  /** Returns whether it has applied a page of the feed. */
+  boolean hasProgressed() {
+    return progressed;
+  }
+
+  /** Attaches to the mirror, which is created if necessary, and returns its status. */
+  CompletableFuture<MirrorStatus> attach() {
+    return status()
+        .thenCompose(known -> known.isEmpty() ? prepareSource() : checkSource(known.get()))
+        .thenCompose(
+            start ->
+                link.step(
+                    new MirrorStep.Attach(holder, settings.source(), start),
+                    MasterReply.Status.class))
+        .thenCompose(attached -> status())
+        .thenCompose(
+            status ->
+                status
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> Link.retry("target: the mirror was moved")));
+  }
+
+  private CompletableFuture<Optional<MirrorStatus>> status() {
+    return link.askTarget(
+            new MasterRequest.ListMirrors(settings.target()), MasterReply.Mirrors.class)
+        .thenApply(reply -> reply.mirrors().stream().findFirst());
+  }
+
+  private CompletableFuture<FeedPosition> prepareSource() {
+    return refuseLoop()
+        .thenCompose(
+            distinct ->
+                link.atSource(
+                    cluster ->
+                        cluster.change(
+                            id ->
+                                new MirrorChange(
+                                    id,
+                                    settings.source(),
+                                    0,
+                                    List.of(new MirrorStep.RecordDetails())),
+                            MasterReply.Status.class)))
+        .thenCompose(enabled -> readFeed(null))
+        .thenApply(MasterReply.FeedPage::next);
+  }
+
+  private CompletableFuture<Void> refuseLoop() {
+    if (!isWithin(settings.source(), settings.target())
+        && !isWithin(settings.target(), settings.source())) {
+      return Link.done();
+    }
+    MasterRequest identify = new MasterRequest.Identify();
+    return link.askSource(identify, MasterReply.Identity.class)
+        .thenCompose(
+            source ->
+                link.askTarget(identify, MasterReply.Identity.class)
+                    .thenCompose(
+                        target ->
+                            source.cluster().equals(target.cluster())
+                                ? OperationFailed.future(
+                                    Failure.of(
+                                        Failure.Kind.INVALID_ARGUMENT,
+                                        "the source and the target are on the same cluster, and one"
+                                            + " lies within the other"))
+                                : Link.done()));
+  }
+
+  private static boolean isWithin(String path, String directory) {
+    return directory.equals("/") || (path + "/").startsWith(directory + "/");
+  }
+
+  /** A process that cannot read the source must leave the lease to one that can. */
+  private CompletableFuture<FeedPosition> checkSource(MirrorStatus known) {
+    FeedPosition position = known.progress().position();
+    boolean willBeRefused =
+        known.phase().compareTo(MirrorStatus.Phase.PROMOTING) >= 0
+            || !known.source().equals(settings.source());
+    return willBeRefused
+        ? completedFuture(position)
+        : readFeed(position).thenApply(page -> position);
+  }
+
+  private CompletableFuture<MasterReply.FeedPage> readFeed(@Nullable FeedPosition from) {
+    return link.askSource(
+        new MasterRequest.ReadFeed(settings.source(), from, null, 1, 0, true),
+        MasterReply.FeedPage.class);
+  }
+
+  /** Follows the source. The future never succeeds. */
+  CompletableFuture<?> follow(MirrorStatus status) {
+    FeedReader feed =
+        new FeedReader(
+            settings.source(),
+            new FeedCursor(status.progress().position(), status.progress().listing()),
+            settings.pageSize(),
+            true);
+    return CompletableFuture.anyOf(
+        link.repeat(
+            () ->
+                link.pause(HEARTBEAT_NANOS)
+                    .thenCompose(
+                        paused -> link.apply(List.of(new MirrorStep.Heartbeat(active.lagMillis()))))
+                    .thenApply(sent -> true)),
+        (status.phase() == MirrorStatus.Phase.COPYING ? copyNames() : Link.done())
+            .thenCompose(copied -> active.load())
+            .thenCompose(loaded -> link.repeat(() -> round(feed).thenApply(done -> true))));
+  }
+
+  /**
+   * These sequences may be ahead of the feed, but the first copy ends only after it has caught up
+   * with them.
+   */
+  private CompletableFuture<Void> copyNames() {
+    String[] after = {""};
+    return link.repeat(
+        () ->
+            link.askSource(
+                    new MasterRequest.ListCommits(settings.source(), after[0]),
+                    MasterReply.Commits.class)
+                .thenCompose(
+                    page -> {
+                      after[0] = page.next();
+                      return link.apply(List.of(new MirrorStep.SetNames(page.commits())))
+                          .thenApply(applied -> !page.next().isEmpty());
+                    }));
+  }
+
+  /** Applies one page of the feed, and then polls the files that are due. */
+  private CompletableFuture<Void> round(FeedReader feed) {
+    long began = link.now();
+    long waitMillis =
+        Math.max(
+            0, TimeUnit.NANOSECONDS.toMillis(active.dueNanos(began + HEARTBEAT_NANOS) - began));
+    FeedCursor before = feed.cursor();
+    return link.askSource(feed.request(waitMillis), MasterReply.FeedPage.class)
+        .thenCompose(
+            page -> {
+              List<Delivery> events = feed.accept(page);
+              CompletableFuture<Void> applied =
+                  events.isEmpty() && !feed.cursor().equals(before)
+                      ? link.apply(List.of(NamespaceReplay.progress(feed.cursor())))
+                      : apply(events);
+              return applied.thenRun(
+                  () -> {
+                    if (!page.more()) {
+                      active.onFeedApplied(began);
+                    }
+                  });
+            })
+        .thenCompose(applied -> active.pollDue())
+        .thenCompose(
+            polled -> {
+              progressed = true;
+              return feed.isCaughtUp() ? onCaughtUp(began) : Link.done();
+            });
+  }
+
+  private CompletableFuture<Void> apply(List<Delivery> events) {
+    if (events.isEmpty()) {
+      return Link.done();
+    }
+    int count = NamespaceReplay.groupSize(events);
+    CompletableFuture<Void> applied;
+    if (count > 0) {
+      applied = new NamespaceReplay(link, active).apply(events.subList(0, count));
+    } else {
+      CommitGroup group = new CommitGroup(events);
+      count = group.events();
+      applied =
+          new CommitReplay(
+                  link, active, group, NamespaceReplay.progress(events.get(count - 1).cursor()))
+              .run();
+    }
+    List<Delivery> rest = events.subList(count, events.size());
+    return applied.thenCompose(done -> apply(rest));
+  }
+
+  private CompletableFuture<Void> onCaughtUp(long nanos) {
+    active.onCaughtUp(nanos);
+    if (stagingCleared) {
+      return Link.done();
+    }
+    stagingCleared = true;
+    return link.apply(List.of(new MirrorStep.ClearStaging())).thenCompose(cleared -> active.load());
+  }
+}

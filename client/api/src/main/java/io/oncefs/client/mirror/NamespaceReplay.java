@@ -1,0 +1,144 @@
+package io.oncefs.client.mirror;
+
+import io.oncefs.client.core.FeedCursor;
+import io.oncefs.client.core.FeedReader.Delivery;
+import io.oncefs.common.FileId;
+import io.oncefs.protocol.EntryState;
+import io.oncefs.protocol.FeedEvent;
+import io.oncefs.protocol.FeedEvent.Kind;
+import io.oncefs.protocol.MirrorStep;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies events other than commits. It copies the bytes of their files first, and then changes the
+ * names. So a file that was published or renamed into place with its content never appears without
+ * it.
+ */
+final class NamespaceReplay {
+  private final Link link;
+  private final ActiveFiles active;
+
+  NamespaceReplay(Link link, ActiveFiles active) {
+    this.link = link;
+    this.active = active;
+  }
+
+  /**
+   * Returns how many of the leading events can be applied together. A file that left and came back
+   * needs a new copy.
+   */
+  static int groupSize(List<Delivery> events) {
+    boolean removal = false;
+    for (int i = 0; i < events.size(); i++) {
+      Kind kind = events.get(i).event().kind();
+      if (kind == Kind.COMMIT || (removal && (kind == Kind.MOVE_IN || kind == Kind.EXISTING))) {
+        return i;
+      }
+      removal |= isRemoval(events.get(i).event());
+    }
+    return events.size();
+  }
+
+  private static boolean isRemoval(FeedEvent event) {
+    return event.kind() == Kind.DELETE || event.kind() == Kind.MOVE_OUT;
+  }
+
+  static FeedEvent.Detail detailOf(FeedEvent event) {
+    return Objects.requireNonNull(event.detail());
+  }
+
+  static MirrorStep.Progress progress(FeedCursor cursor) {
+    return new MirrorStep.Progress(cursor.position(), cursor.listing());
+  }
+
+  CompletableFuture<Void> apply(List<Delivery> group) {
+    List<FeedEvent> ofFiles =
+        group.stream()
+            .map(Delivery::event)
+            .filter(each -> !each.subject().directory() && !isRemoval(each))
+            .toList();
+    Map<FileId, MirrorStep.Activate> activations = new LinkedHashMap<>();
+    for (FeedEvent each : ofFiles) {
+      EntryState state = detailOf(each).state();
+      activations.merge(
+          each.subject().file(),
+          new MirrorStep.Activate(each.subject().file(), state == null ? null : state.options()),
+          (first, later) -> first.options() != null ? first : later);
+    }
+    return active
+        .activate(activations.values())
+        .thenCompose(
+            activated -> {
+              ofFiles.forEach(this::release);
+              List<ActiveFile> files = active.among(activations.keySet());
+              return link.inParallel(files, each -> each.poll(Long.MAX_VALUE))
+                  .thenCompose(polled -> changeNames(group, files));
+            });
+  }
+
+  /** The commits within the sealed bytes of a file come before this event, so they are applied. */
+  private void release(FeedEvent event) {
+    ActiveFile file = active.get(event.subject().file());
+    FeedEvent.Subject subject = event.subject();
+    if (file != null) {
+      file.copy.release(
+          new Prefix(
+              subject.offset() + (event.kind() == Kind.TRUNCATE ? 0 : subject.length()),
+              detailOf(event).truncations()));
+      if (detailOf(event).state() != null && file.copy.length() == 0) {
+        file.copy.expectFrom(subject.offset());
+      }
+    }
+  }
+
+  private CompletableFuture<Void> changeNames(List<Delivery> group, List<ActiveFile> files) {
+    List<MirrorStep> steps = new ArrayList<>(active.takeSettled(files));
+    for (Delivery each : group) {
+      MirrorStep step = stepFor(each.event());
+      if (step instanceof MirrorStep.RemoveFile remove) {
+        active.forget(remove.source());
+      }
+      if (step != null) {
+        steps.add(step);
+      }
+      steps.add(progress(each.cursor()));
+    }
+    return link.apply(steps)
+        .thenCompose(
+            applied ->
+                steps.stream().anyMatch(MirrorStep.RemoveDirectory.class::isInstance)
+                    ? active.load()
+                    : Link.done());
+  }
+
+  private @Nullable MirrorStep stepFor(FeedEvent event) {
+    FileId source = event.subject().file();
+    String path = relative(event.path());
+    EntryState state = detailOf(event).state();
+    if (isRemoval(event)) {
+      return event.subject().directory()
+          ? new MirrorStep.RemoveDirectory(path)
+          : new MirrorStep.RemoveFile(source);
+    } else if (state == null) {
+      return null;
+    } else if (event.subject().directory()) {
+      return new MirrorStep.PlaceDirectory(
+          path, event.from().isEmpty() ? "" : relative(event.from()), state);
+    }
+    ActiveFile file = active.get(source);
+    return file != null && file.isGone()
+        ? new MirrorStep.RemoveFile(source)
+        : new MirrorStep.PlaceFile(source, path, state);
+  }
+
+  private String relative(String path) {
+    String root = link.settings.source();
+    return path.equals(root) ? "" : path.substring(root.equals("/") ? 0 : root.length());
+  }
+}

@@ -1,0 +1,122 @@
+package io.oncefs.protocol;
+
+import io.oncefs.common.FileId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of a {@link MirrorChange}. A file is named by the id of its source. Paths are relative
+ * to the mirror's directory: empty for that directory, and otherwise beginning with a slash. A step
+ * for a file that has no copy does nothing.
+ */
+public sealed interface MirrorStep {
+  /** Returns whether only the mirror's current session may take this step. */
+  default boolean needsSession() {
+    return !(this instanceof RecordDetails
+        || this instanceof Attach
+        || this instanceof Report
+        || this instanceof Promote);
+  }
+
+  /**
+   * On the source cluster, enables the directory's feed and makes it record what a mirror needs.
+   */
+  record RecordDetails() implements MirrorStep {}
+
+  /**
+   * Makes the change's session the current one, which fences all others. Creates the mirror if the
+   * directory is missing or empty.
+   *
+   * @param holder identifies the process. Another one can attach only after the holder has been
+   *     silent.
+   * @param source the mirrored directory's path on the source cluster
+   * @param start where a new mirror begins in the source's feed
+   */
+  record Attach(long holder, String source, FeedPosition start) implements MirrorStep {}
+
+  /**
+   * Renews the holder's lease.
+   *
+   * @param lagMillis the target has everything that the source had this long ago; -1 if unknown
+   */
+  record Heartbeat(long lagMillis) implements MirrorStep {}
+
+  /** Records why the mirror cannot continue, until its next heartbeat. */
+  record Report(String problem) implements MirrorStep {}
+
+  /** Records that the source's events before this position are applied. */
+  record Progress(FeedPosition position, boolean listing) implements MirrorStep {}
+
+  /**
+   * Lets a copy grow until it is settled.
+   *
+   * @param options with which a missing copy is created in the staging directory; null to create
+   *     none
+   */
+  record Activate(FileId source, @Nullable FileOptions options) implements MirrorStep {}
+
+  /**
+   * Follows the source's truncations up to this number, which have left {@code length} bytes
+   * unchanged.
+   */
+  record Cut(FileId source, long truncations, long length) implements MirrorStep {}
+
+  /**
+   * Raises a copy's first readable offset, even beyond its end.
+   *
+   * @param skippedBytes how many bytes the source dropped before they could be copied
+   */
+  record Trim(FileId source, long offset, long skippedBytes) implements MirrorStep {}
+
+  /**
+   * Seals a copy that has all the bytes and writers of a source without an open tail.
+   *
+   * @param lastChunk the id of the source's last chunk; 0 if it has none
+   * @param modifiedMillis -1 to keep the copy's own time
+   */
+  record Settle(FileId source, long lastChunk, boolean finished, long modifiedMillis)
+      implements MirrorStep {}
+
+  /** Moves a copy to its path, and sets its properties. */
+  record PlaceFile(FileId source, String path, EntryState state) implements MirrorStep {}
+
+  /**
+   * Creates or moves a directory, and sets its properties.
+   *
+   * @param from its previous path; empty if it was not renamed
+   */
+  record PlaceDirectory(String path, String from, EntryState state) implements MirrorStep {}
+
+  /** Moves a copy to the trash. */
+  record RemoveFile(FileId source) implements MirrorStep {}
+
+  /** Moves a directory to the trash. */
+  record RemoveDirectory(String path) implements MirrorStep {}
+
+  /** Deletes the copies that an earlier session left in the staging directory. */
+  record ClearStaging() implements MirrorStep {}
+
+  /**
+   * Begins the only transaction that may append to the copies. Its commit also records the names
+   * and the progress. The answer is that transaction.
+   */
+  record Begin(List<NamedCommit> names, Progress progress) implements MirrorStep {
+    public Begin {
+      names = List.copyOf(names);
+    }
+  }
+
+  /** Records the last committed sequences of transaction names. */
+  record SetNames(List<NamedCommit> names) implements MirrorStep {
+    public SetNames {
+      names = List.copyOf(names);
+    }
+  }
+
+  /**
+   * Ends the mirror for good, and makes its tree writable.
+   *
+   * @param force whether to do so although the first copy is incomplete
+   */
+  record Promote(boolean force) implements MirrorStep {}
+}

@@ -1,0 +1,4 @@
+package io.oncefs.protocol;
+
+/** The name and sequence of a committed transaction. */
+public record NamedCommit(String name, long sequence) {}

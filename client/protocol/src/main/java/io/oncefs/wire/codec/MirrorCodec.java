@@ -1,0 +1,148 @@
+package io.oncefs.wire.codec;
+
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorCopy;
+import io.oncefs.protocol.MirrorStatus;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.wire.proto.CommitsReply;
+import io.oncefs.wire.proto.CopiesReply;
+import io.oncefs.wire.proto.ListCommitsRequest;
+import io.oncefs.wire.proto.ListCopiesRequest;
+import io.oncefs.wire.proto.MirrorChangeRequest;
+import io.oncefs.wire.proto.MirrorPhaseProto;
+import io.oncefs.wire.proto.MirrorStatusProto;
+import io.oncefs.wire.proto.MirrorsReply;
+import io.oncefs.wire.proto.RequestIdProto;
+
+/** Converts the requests and replies of mirrors to and from Protobuf. */
+final class MirrorCodec {
+  private static final EnumMapping<MirrorStatus.Phase, MirrorPhaseProto> PHASE =
+      new EnumMapping<>(
+          "phase of a mirror", MirrorStatus.Phase.class, MirrorPhaseProto.class, "MIRROR_PHASE_");
+
+  private MirrorCodec() {}
+
+  static MirrorChangeRequest write(RequestIdProto request, MirrorChange change) {
+    return MirrorChangeRequest.newBuilder()
+        .setRequest(request)
+        .setPath(change.path())
+        .setSession(change.session())
+        .addAllSteps(change.steps().stream().map(MirrorStepCodec::write).toList())
+        .build();
+  }
+
+  static MirrorChange read(RequestId request, MirrorChangeRequest from) {
+    return new MirrorChange(
+        request,
+        FieldChecks.path(from.getPath()),
+        from.getSession(),
+        FieldChecks.list(
+            0, Limits.MIRROR_STEPS_MAX, "steps", from.getStepsList(), MirrorStepCodec::read));
+  }
+
+  static ListCopiesRequest write(MasterRequest.ListCopies request) {
+    return ListCopiesRequest.newBuilder()
+        .setPath(request.path())
+        .addAllSources(request.sources().stream().map(FileId::value).toList())
+        .setStartAfter(request.startAfter())
+        .build();
+  }
+
+  static MasterRequest.ListCopies read(ListCopiesRequest from) {
+    return new MasterRequest.ListCopies(
+        FieldChecks.path(from.getPath()),
+        FieldChecks.list(0, Limits.PAGE_MAX, "sources", from.getSourcesList(), FileId::new),
+        FieldChecks.within(0, Long.MAX_VALUE - 1, "list_copies.start_after", from.getStartAfter()));
+  }
+
+  static ListCommitsRequest write(MasterRequest.ListCommits request) {
+    return ListCommitsRequest.newBuilder()
+        .setPath(request.path())
+        .setStartAfter(request.startAfter())
+        .build();
+  }
+
+  static MasterRequest.ListCommits read(ListCommitsRequest from) {
+    return new MasterRequest.ListCommits(
+        FieldChecks.path(from.getPath()), TransactionCodec.name(from.getStartAfter()));
+  }
+
+  static MirrorsReply write(MasterReply.Mirrors reply) {
+    MirrorsReply.Builder to = MirrorsReply.newBuilder();
+    for (MirrorStatus each : reply.mirrors()) {
+      to.addMirrorsBuilder()
+          .setPath(each.path())
+          .setSource(each.source())
+          .setPhase(PHASE.write(each.phase()))
+          .setProgress(MirrorStepCodec.writeProgress(each.progress()))
+          .setHeartbeatMillis(each.heartbeatMillis())
+          .setCurrentMillis(each.currentMillis())
+          .setSkippedBytes(each.skippedBytes())
+          .setProblem(each.problem());
+    }
+    return to.build();
+  }
+
+  static MasterReply.Mirrors read(MirrorsReply from) {
+    return new MasterReply.Mirrors(
+        FieldChecks.list(
+            0, Limits.PAGE_MAX, "mirrors", from.getMirrorsList(), MirrorCodec::readStatus));
+  }
+
+  private static MirrorStatus readStatus(MirrorStatusProto from) {
+    return new MirrorStatus(
+        from.getPath(),
+        from.getSource(),
+        PHASE.read(from.getPhase()),
+        MirrorStepCodec.readProgress(from.getProgress()),
+        from.getHeartbeatMillis(),
+        from.getCurrentMillis(),
+        from.getSkippedBytes(),
+        from.getProblem());
+  }
+
+  static CopiesReply write(MasterReply.Copies reply) {
+    CopiesReply.Builder to = CopiesReply.newBuilder();
+    for (MirrorCopy each : reply.copies()) {
+      to.addCopiesBuilder()
+          .setSource(each.source().value())
+          .setFile(FileCodec.write(each.file()))
+          .setTruncations(each.truncations())
+          .setSettledChunk(each.settledChunk())
+          .setRemoved(each.removed());
+    }
+    return to.build();
+  }
+
+  static MasterReply.Copies read(CopiesReply from) {
+    return new MasterReply.Copies(
+        FieldChecks.list(
+            0,
+            Limits.PAGE_MAX,
+            "copies",
+            from.getCopiesList(),
+            each ->
+                new MirrorCopy(
+                    new FileId(each.getSource()),
+                    FileCodec.read(each.getFile()),
+                    each.getTruncations(),
+                    each.getSettledChunk(),
+                    each.getRemoved())));
+  }
+
+  static CommitsReply write(MasterReply.Commits reply) {
+    return CommitsReply.newBuilder()
+        .addAllCommits(MirrorStepCodec.writeNames(reply.commits()))
+        .setNext(reply.next())
+        .build();
+  }
+
+  static MasterReply.Commits read(CommitsReply from) {
+    return new MasterReply.Commits(
+        MirrorStepCodec.readNames(from.getCommitsList()), from.getNext());
+  }
+}

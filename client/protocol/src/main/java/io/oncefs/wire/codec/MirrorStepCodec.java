@@ -1,0 +1,188 @@
+package io.oncefs.wire.codec;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.NamedCommit;
+import io.oncefs.wire.proto.MirrorProgressProto;
+import io.oncefs.wire.proto.MirrorStepProto;
+import io.oncefs.wire.proto.NamedCommitProto;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the steps of mirrors to and from Protobuf. The masters store some in this form too. */
+public final class MirrorStepCodec {
+  private MirrorStepCodec() {}
+
+  public static ByteString encode(MirrorStep step) {
+    return write(step).toByteString();
+  }
+
+  /**
+   * Decodes what {@link #encode} returned.
+   *
+   * @throws IllegalArgumentException if the bytes are something else
+   */
+  public static MirrorStep decode(ByteString bytes) {
+    try {
+      return read(MirrorStepProto.parseFrom(bytes));
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalArgumentException("the step of a mirror is malformed", malformed);
+    }
+  }
+
+  static MirrorStepProto write(MirrorStep step) {
+    MirrorStepProto.Builder to = MirrorStepProto.newBuilder();
+    if (step instanceof MirrorStep.RecordDetails) {
+      to.setRecordDetails(true);
+    } else if (step instanceof MirrorStep.Attach attach) {
+      to.getAttachBuilder()
+          .setHolder(attach.holder())
+          .setSource(attach.source())
+          .setStart(FeedCodec.write(attach.start()));
+    } else if (step instanceof MirrorStep.Heartbeat heartbeat) {
+      to.setHeartbeatLagMillis(heartbeat.lagMillis());
+    } else if (step instanceof MirrorStep.Report report) {
+      to.setReport(FieldChecks.clipped(report.problem()));
+    } else if (step instanceof MirrorStep.Progress progress) {
+      to.setProgress(writeProgress(progress));
+    } else if (step instanceof MirrorStep.Activate activate) {
+      FileOptions options = Objects.requireNonNullElse(activate.options(), FileOptions.DEFAULT);
+      to.setSource(activate.source().value())
+          .getActivateBuilder()
+          .setReplication(options.replication())
+          .setMinimumReplicas(options.minimumReplicas())
+          .setChunkBytes(options.chunkBytes());
+    } else if (step instanceof MirrorStep.Cut cut) {
+      to.setSource(cut.source().value())
+          .getCutBuilder()
+          .setTruncations(cut.truncations())
+          .setLength(cut.length());
+    } else if (step instanceof MirrorStep.Trim trim) {
+      to.setSource(trim.source().value())
+          .getTrimBuilder()
+          .setOffset(trim.offset())
+          .setSkippedBytes(trim.skippedBytes());
+    } else if (step instanceof MirrorStep.Settle settle) {
+      to.setSource(settle.source().value())
+          .getSettleBuilder()
+          .setLastChunk(settle.lastChunk())
+          .setFinished(settle.finished())
+          .setModifiedMillis(settle.modifiedMillis());
+    } else if (step instanceof MirrorStep.PlaceFile place) {
+      to.setSource(place.source().value())
+          .getPlaceFileBuilder()
+          .setPath(place.path())
+          .setState(EventDetailCodec.write(place.state()));
+    } else if (step instanceof MirrorStep.PlaceDirectory place) {
+      to.getPlaceDirectoryBuilder()
+          .setPath(place.path())
+          .setFrom(place.from())
+          .setState(EventDetailCodec.write(place.state()));
+    } else if (step instanceof MirrorStep.RemoveFile remove) {
+      to.setSource(remove.source().value()).setRemoveFile(true);
+    } else if (step instanceof MirrorStep.RemoveDirectory remove) {
+      to.setRemoveDirectory(remove.path());
+    } else if (step instanceof MirrorStep.ClearStaging) {
+      to.setClearStaging(true);
+    } else if (step instanceof MirrorStep.Begin begin) {
+      to.getBeginBuilder()
+          .addAllNames(writeNames(begin.names()))
+          .setProgress(writeProgress(begin.progress()));
+    } else if (step instanceof MirrorStep.SetNames set) {
+      to.getSetNamesBuilder().addAllNames(writeNames(set.names()));
+    } else {
+      to.setPromoteWithForce(((MirrorStep.Promote) step).force());
+    }
+    return to.build();
+  }
+
+  static MirrorStep read(MirrorStepProto from) {
+    return switch (from.getStepCase()) {
+      case RECORD_DETAILS -> new MirrorStep.RecordDetails();
+      case ATTACH ->
+          new MirrorStep.Attach(
+              from.getAttach().getHolder(),
+              FieldChecks.path(from.getAttach().getSource()),
+              FeedCodec.read(from.getAttach().getStart()));
+      case HEARTBEAT_LAG_MILLIS -> new MirrorStep.Heartbeat(from.getHeartbeatLagMillis());
+      case REPORT ->
+          new MirrorStep.Report(
+              FieldChecks.text(Limits.TEXT_BYTES_MAX, "problem", from.getReport()));
+      case PROGRESS -> readProgress(from.getProgress());
+      case ACTIVATE -> new MirrorStep.Activate(source(from), read(from.getActivate()));
+      case CUT ->
+          new MirrorStep.Cut(
+              source(from),
+              FieldChecks.notNegative("cut.truncations", from.getCut().getTruncations()),
+              FieldChecks.notNegative("cut.length", from.getCut().getLength()));
+      case TRIM ->
+          new MirrorStep.Trim(
+              source(from),
+              FieldChecks.notNegative("trim.offset", from.getTrim().getOffset()),
+              FieldChecks.notNegative("trim.skipped_bytes", from.getTrim().getSkippedBytes()));
+      case SETTLE ->
+          new MirrorStep.Settle(
+              source(from),
+              from.getSettle().getLastChunk(),
+              from.getSettle().getFinished(),
+              from.getSettle().getModifiedMillis());
+      case PLACE_FILE ->
+          new MirrorStep.PlaceFile(
+              source(from),
+              FieldChecks.path(from.getPlaceFile().getPath()),
+              EventDetailCodec.read(from.getPlaceFile().getState()));
+      case PLACE_DIRECTORY ->
+          new MirrorStep.PlaceDirectory(
+              FieldChecks.path(from.getPlaceDirectory().getPath()),
+              FieldChecks.path(from.getPlaceDirectory().getFrom()),
+              EventDetailCodec.read(from.getPlaceDirectory().getState()));
+      case REMOVE_FILE -> new MirrorStep.RemoveFile(source(from));
+      case REMOVE_DIRECTORY ->
+          new MirrorStep.RemoveDirectory(FieldChecks.path(from.getRemoveDirectory()));
+      case CLEAR_STAGING -> new MirrorStep.ClearStaging();
+      case BEGIN ->
+          new MirrorStep.Begin(
+              readNames(from.getBegin().getNamesList()),
+              readProgress(from.getBegin().getProgress()));
+      case SET_NAMES -> new MirrorStep.SetNames(readNames(from.getSetNames().getNamesList()));
+      case PROMOTE_WITH_FORCE -> new MirrorStep.Promote(from.getPromoteWithForce());
+      case STEP_NOT_SET ->
+          throw new IllegalArgumentException(
+              "the step of the mirror is missing or newer than this process");
+    };
+  }
+
+  private static FileId source(MirrorStepProto from) {
+    return new FileId(from.getSource());
+  }
+
+  private static @Nullable FileOptions read(MirrorStepProto.Activate from) {
+    return from.getChunkBytes() == 0
+        ? null
+        : new FileOptions(from.getReplication(), from.getMinimumReplicas(), from.getChunkBytes());
+  }
+
+  static MirrorProgressProto writeProgress(MirrorStep.Progress progress) {
+    return MirrorProgressProto.newBuilder()
+        .setPosition(FeedCodec.write(progress.position()))
+        .setListing(progress.listing())
+        .build();
+  }
+
+  static MirrorStep.Progress readProgress(MirrorProgressProto from) {
+    return new MirrorStep.Progress(FeedCodec.read(from.getPosition()), from.getListing());
+  }
+
+  static List<NamedCommitProto> writeNames(List<NamedCommit> names) {
+    return names.stream().map(EventDetailCodec::write).toList();
+  }
+
+  static List<NamedCommit> readNames(List<NamedCommitProto> from) {
+    return FieldChecks.list(0, Limits.PAGE_MAX, "transaction names", from, EventDetailCodec::read);
+  }
+}

@@ -1,0 +1,113 @@
+package io.oncefs.wire;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Id128;
+import io.oncefs.common.Slice;
+import io.oncefs.common.WriterEpoch;
+import io.oncefs.common.WriterId;
+import io.oncefs.protocol.Batch;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.EntryState;
+import io.oncefs.protocol.FeedEvent;
+import io.oncefs.protocol.FeedPosition;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorCopy;
+import io.oncefs.protocol.MirrorStatus;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.NamedCommit;
+import io.oncefs.protocol.RecordKind;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
+import java.util.List;
+
+/** Sample messages about mirrors. */
+final class SampleMirrorMessages {
+  private static final FeedPosition POSITION = new FeedPosition(4, 5, 6);
+  private static final MirrorStep.Progress PROGRESS = new MirrorStep.Progress(POSITION, true);
+  private static final FileId FILE = new FileId(7);
+  private static final FileOptions OPTIONS = new FileOptions(3, 2, 1 << 20);
+  private static final List<NamedCommit> NAMES = List.of(new NamedCommit("job", 8));
+  private static final EntryState STATE =
+      new EntryState(
+          OPTIONS,
+          new Permission("alice", "staff", 9),
+          List.of(new Attribute("a", Slice.of(new byte[] {1}))),
+          new Retention(10, 11),
+          new User("bob", List.of("staff"), false, false));
+
+  private SampleMirrorMessages() {}
+
+  static ChunkRequest replay() {
+    IdempotencyRecord record =
+        new IdempotencyRecord(
+            RecordKind.APPEND, WriterId.named("w"), new WriterEpoch(1), 0, 2, 1, 3, 1, 4);
+    return new ChunkRequest.Replay(
+        new ChunkId(5), 6, new Batch(List.of(record), Slice.of(new byte[] {7})));
+  }
+
+  static List<MasterRequest> requests() {
+    List<MirrorStep> steps =
+        List.of(
+            new MirrorStep.RecordDetails(),
+            new MirrorStep.Attach(-12, "/logs", POSITION),
+            new MirrorStep.Heartbeat(-1),
+            new MirrorStep.Report("problem"),
+            PROGRESS,
+            new MirrorStep.Activate(FILE, OPTIONS),
+            new MirrorStep.Activate(FILE, null),
+            new MirrorStep.Cut(FILE, 13, 14),
+            new MirrorStep.Trim(FILE, 15, 16),
+            new MirrorStep.Settle(FILE, 17, true, -1),
+            new MirrorStep.PlaceFile(FILE, "/f", STATE),
+            new MirrorStep.PlaceDirectory("/b", "/a", STATE),
+            new MirrorStep.RemoveFile(FILE),
+            new MirrorStep.RemoveDirectory("/d"),
+            new MirrorStep.ClearStaging(),
+            new MirrorStep.Begin(NAMES, PROGRESS),
+            new MirrorStep.SetNames(NAMES),
+            new MirrorStep.Promote(false));
+    return List.of(
+        new MirrorChange(new RequestId(new Id128(1, 2), 3), "/copy", -18, steps),
+        new MasterRequest.ReadFeed("/logs", POSITION, null, 1, 0, true),
+        new MasterRequest.ListMirrors(""),
+        new MasterRequest.ListCopies("/copy", List.of(FILE), 19),
+        new MasterRequest.ListCommits("/logs", "job"));
+  }
+
+  static List<MasterReply> replies() {
+    FeedEvent opened =
+        new FeedEvent(
+            FeedEvent.Kind.OPEN,
+            5,
+            "/logs/f",
+            "",
+            new FeedEvent.Subject(FILE, false, false, 0, 0, 20, 0),
+            false,
+            new FeedEvent.Detail(21, NAMES.get(0), STATE));
+    FileStatus copy = new FileStatus("", new FileId(22), false, 23, true, 1, 24, 25, OPTIONS);
+    return List.of(
+        new MasterReply.FeedPage(List.of(opened), POSITION, false, null),
+        new MasterReply.Mirrors(
+            List.of(
+                new MirrorStatus(
+                    "/copy",
+                    "/logs",
+                    MirrorStatus.Phase.FOLLOWING,
+                    PROGRESS,
+                    26,
+                    27,
+                    28,
+                    "problem"))),
+        new MasterReply.Copies(List.of(new MirrorCopy(FILE, copy, 29, 30, true))),
+        new MasterReply.Commits(NAMES, "job"));
+  }
+}

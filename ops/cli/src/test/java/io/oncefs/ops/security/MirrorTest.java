@@ -1,0 +1,182 @@
+package io.oncefs.ops.security;
+
+import static io.oncefs.ops.security.SecureCluster.mode;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.AppendResult;
+import io.oncefs.client.Appender;
+import io.oncefs.client.CursorExpired;
+import io.oncefs.client.DirectoryNotEmpty;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.InvalidArgument;
+import io.oncefs.client.Mirror;
+import io.oncefs.client.MirrorInfo;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.PreconditionFailed;
+import io.oncefs.client.ReadOnly;
+import io.oncefs.client.Transaction;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Mirrors between two secure clusters with different certificate authorities. */
+class MirrorTest {
+  @RegisterExtension static final SecureCluster EAST = new SecureCluster(1, 2, Map.of());
+  @RegisterExtension static final SecureCluster WEST = new SecureCluster(1, 2, Map.of());
+
+  private final OnceFs east = EAST.admin;
+  private final OnceFs west = WEST.admin;
+
+  private Mirror mirror(String path) throws IOException {
+    return west.mirrorFrom(east, path, path, 0);
+  }
+
+  private MirrorInfo status(String path) throws IOException {
+    return west.mirrors().stream().filter(each -> each.path().equals(path)).findAny().orElseThrow();
+  }
+
+  private static void eventually(Callable<Boolean> condition) {
+    await()
+        .atMost(Duration.ofSeconds(SecureCluster.WAIT_SECONDS))
+        .ignoreExceptions()
+        .until(condition);
+  }
+
+  private void awaitCaughtUp(String path) {
+    Instant now = Instant.now();
+    eventually(
+        () ->
+            status(path).state() == MirrorInfo.State.FOLLOWING
+                && status(path).currentAsOf().isAfter(now));
+  }
+
+  private void mirrorOnce(String path) throws IOException {
+    Mirror mirror = mirror(path);
+    try (mirror) {
+      awaitCaughtUp(path);
+    }
+  }
+
+  private static String read(OnceFs fs, String path) throws IOException {
+    try (InputStream in = fs.open(path)) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+
+  private static AppendResult append(OnceFs fs, String path, long sequence, String text)
+      throws IOException {
+    try (Appender appender = fs.appender(path).writer("shipper").open()) {
+      return appender.append(sequence, text.getBytes(UTF_8));
+    }
+  }
+
+  private static void commit(OnceFs fs, long sequence, String text, String... paths)
+      throws IOException {
+    try (Transaction transaction = fs.transaction("@alice/job", sequence)) {
+      for (String each : paths) {
+        transaction.append(each, text.getBytes(UTF_8));
+      }
+      transaction.commit();
+    }
+  }
+
+  @Test
+  void aWriterContinuesOnThePromotedCopy() throws IOException {
+    EAST.give("/logs", "alice", mode("750"));
+    OnceFs before = EAST.user("alice");
+    OnceFs after = WEST.user("alice");
+    before.create("/logs/a");
+    before.create("/logs/b");
+    append(before, "/logs/a", 1, "one ");
+    commit(before, 1, "x ", "/logs/a", "/logs/b");
+    try (Mirror mirror = mirror("/logs")) {
+      awaitCaughtUp("/logs");
+      append(before, "/logs/a", 5, "two ");
+      commit(before, 2, "y ", "/logs/a", "/logs/b");
+      before.setAttribute("/logs/b", "kind", new byte[] {7});
+      before.rename("/logs/b", "/logs/c");
+      awaitCaughtUp("/logs");
+
+      assertEquals("x y ", read(after, "/logs/c"));
+      assertArrayEquals(new byte[] {7}, after.attributes("/logs/c").get("kind"));
+      assertEquals(List.of("a", "c"), after.list("/logs").stream().map(FileInfo::name).toList());
+      assertThrows(PermissionDenied.class, () -> read(WEST.user("bob"), "/logs/a"));
+      assertThrows(ReadOnly.class, () -> after.create("/logs/new"));
+      assertThrows(ReadOnly.class, () -> west.rename("/logs", "/elsewhere"));
+      assertThrows(ReadOnly.class, () -> commit(after, 3, "z ", "/logs/c"));
+      assertThrows(PermissionDenied.class, () -> append(after, "/logs/a", 6, "no "));
+      assertThrows(PermissionDenied.class, () -> after.promoteMirror("/logs", false));
+
+      west.promoteMirror("/logs", false);
+      mirror.awaitPromotion();
+    }
+    append(before, "/logs/a", 6, "three ");
+
+    AppendResult repeated = append(after, "/logs/a", 5, "two ");
+    assertTrue(repeated.duplicate());
+    assertEquals(6, repeated.offset());
+    commit(after, 2, "y ", "/logs/a", "/logs/c");
+    append(after, "/logs/a", 6, "three ");
+    assertEquals("one x two y three ", read(after, "/logs/a"));
+  }
+
+  @Test
+  void reportsTheBytesThatTheSourceDroppedFirst() throws IOException {
+    east.create("/gap/log");
+    append(east, "/gap/log", 1, "12");
+    mirrorOnce("/gap");
+    append(east, "/gap/log", 2, "345");
+    append(east, "/gap/log", 3, "67");
+    east.trim("/gap/log", 5);
+    mirrorOnce("/gap");
+    assertEquals(3, status("/gap").skippedBytes());
+    assertEquals(5, west.stat("/gap/log").firstOffset());
+    assertEquals(7, west.stat("/gap/log").length());
+
+    east.disableFeed("/gap");
+    assertThrows(CursorExpired.class, mirror("/gap")::awaitPromotion);
+    assertTrue(status("/gap").problem().contains("mirror into a new directory"));
+  }
+
+  @Test
+  void refusesWhatItCannotMirror() throws IOException {
+    east.mkdirs("/full");
+    west.create("/full/other");
+    assertThrows(DirectoryNotEmpty.class, mirror("/full")::awaitPromotion);
+    assertThrows(NotFound.class, mirror("/missing")::awaitPromotion);
+    assertThrows(
+        InvalidArgument.class, east.mirrorFrom(east, "/full", "/full/inside", 0)::awaitPromotion);
+    assertThrows(
+        PermissionDenied.class,
+        west.mirrorFrom(EAST.user("bob"), "/full", "/stolen", 0)::awaitPromotion);
+    assertThrows(NotFound.class, () -> west.promoteMirror("/full", true));
+    assertFalse(west.exists("/missing") || west.exists("/stolen"));
+  }
+
+  @Test
+  void aSlowFirstCopyIsPromotedOnlyByForce() throws IOException {
+    east.create("/slow/large");
+    append(east, "/slow/large", 1, "x".repeat(100_000));
+    try (Mirror mirror = west.mirrorFrom(east, "/slow", "/slow", 1)) {
+      eventually(() -> !west.list("/slow").isEmpty());
+      assertThrows(PreconditionFailed.class, () -> west.promoteMirror("/slow", false));
+      west.promoteMirror("/slow", true);
+      mirror.awaitPromotion();
+    }
+    assertEquals(List.of(), west.list("/slow"));
+  }
+}

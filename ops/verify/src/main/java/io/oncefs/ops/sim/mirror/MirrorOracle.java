@@ -1,0 +1,272 @@
+package io.oncefs.ops.sim.mirror;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.namespace.MirrorTables;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.transactions.TransactionIndex;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.CopyRow;
+import io.oncefs.master.model.FileEdits;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.MirrorRow;
+import io.oncefs.master.model.Outcome;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.RoundMember;
+import io.oncefs.master.model.TransactionRow;
+import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.mirror.TreeHistory.Piece;
+import io.oncefs.ops.sim.mirror.TreeHistory.Version;
+import io.oncefs.protocol.MirrorStatus.Phase;
+import io.oncefs.protocol.TransactionStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the logs of both clusters until the promotion. After every entry at the target, each
+ * transaction must be there whole or not at all, with its name. In the end, every byte that a copy
+ * ever had must be that of its source.
+ */
+final class MirrorOracle {
+  /** A part of a source transaction. */
+  private record Part(FileId file, long truncations, long offset, long end) {}
+
+  private record Commit(String name, long sequence, List<Part> parts) {}
+
+  /** A copy as of the last entry at the target. */
+  record Copy(FileRow row, CopyRow origin, long length) {}
+
+  final TreeHistory source;
+  final TreeHistory target;
+
+  /** The copies in the target's tree, by their sources. */
+  final Map<FileId, Copy> copies = new LinkedHashMap<>();
+
+  private final SimCluster sourceCluster;
+  private final SimCluster targetCluster;
+  private final String targetRoot;
+  private final ActorWorkload.Run run;
+  private final Map<FileId, FileId> sourceOf = new HashMap<>();
+  private final Map<FileId, FileRow> sourceFiles = new HashMap<>();
+
+  /**
+   * The source files that have been outside the tree, whose copies may therefore be missing or
+   * incomplete.
+   */
+  private final Set<FileId> left = new HashSet<>();
+
+  private final Map<Long, TransactionStatus> begun = new HashMap<>();
+  private final List<Commit> commits = new ArrayList<>();
+  private @Nullable MirrorRow mirror;
+
+  /** Must be created before the first transaction. */
+  MirrorOracle(
+      SimCluster sourceCluster,
+      String sourceRoot,
+      SimCluster targetCluster,
+      String targetRoot,
+      ActorWorkload.Run run) {
+    this.sourceCluster = sourceCluster;
+    this.targetCluster = targetCluster;
+    this.targetRoot = targetRoot;
+    this.run = run;
+    this.source = new TreeHistory(sourceCluster, sourceRoot);
+    this.target = new TreeHistory(targetCluster, targetRoot);
+    sourceCluster.read(this::observeSource);
+    sourceCluster.raft.observer =
+        sourceCluster.raft.observer.andThen(
+            (command, outcome) -> run.guarded(() -> onSourceEntry(command, outcome)));
+    targetCluster.raft.observer =
+        (command, outcome) -> run.guarded(() -> targetCluster.read(this::observeTarget));
+  }
+
+  @Nullable Phase phase() {
+    return mirror == null ? null : mirror.phase();
+  }
+
+  private boolean observeSource(RowSource rows) {
+    source.observe(rows, row -> row.edits().truncations().count());
+    Set<FileId> absent = new HashSet<>(sourceFiles.keySet());
+    for (FileRow each : source.entries.values()) {
+      sourceFiles.put(each.id(), each);
+      absent.remove(each.id());
+    }
+    return left.addAll(absent);
+  }
+
+  private void onSourceEntry(Command command, Outcome outcome) {
+    sourceCluster.read(this::observeSource);
+    if (outcome.result() instanceof Result.Transaction step
+        && !outcome.repeated()
+        && step.changed()) {
+      TransactionStatus status = step.status();
+      begun.put(status.id(), status);
+      if (status.state() == TransactionStatus.State.COMMITTED) {
+        addCommit(
+            status,
+            status.parts().stream()
+                .map(each -> new RoundMember.Range(each.target(), each.offset(), each.length()))
+                .toList());
+      }
+    } else if (command instanceof Command.CommitRound round
+        && outcome.result() instanceof Result.Cleared) {
+      round
+          .members()
+          .forEach(
+              each ->
+                  addCommit(Objects.requireNonNull(begun.get(each.transaction())), each.parts()));
+    }
+  }
+
+  private void addCommit(TransactionStatus status, List<RoundMember.Range> ranges) {
+    commits.add(
+        new Commit(
+            status.name(),
+            status.sequence(),
+            ranges.stream()
+                .filter(each -> each.length() > 0 && sourceFiles.containsKey(each.target()))
+                .map(
+                    each ->
+                        new Part(
+                            each.target(),
+                            sourceRow(each.target()).edits().truncations().count(),
+                            each.offset(),
+                            each.offset() + each.length()))
+                .toList()));
+  }
+
+  private FileRow sourceRow(FileId file) {
+    return Objects.requireNonNull(sourceFiles.get(file));
+  }
+
+  private boolean observeTarget(RowSource rows) {
+    MirrorIndex.Enclosing found = new MirrorIndex(rows).at(targetRoot);
+    if (found == null || phase() == Phase.PROMOTED) {
+      return false;
+    }
+    hitIf(
+        mirror != null && mirror.lease().holder() != found.row().lease().holder(),
+        CoverageProbe.MIRROR_TAKEN_OVER);
+    hitIf(
+        mirror != null && mirror.health().skippedBytes() < found.row().health().skippedBytes(),
+        CoverageProbe.MIRROR_SKIPPED);
+    mirror = found.row();
+    target.observe(rows, row -> originOf(rows, row).truncations());
+    copies.clear();
+    for (FileRow each : target.entries.values()) {
+      if (!each.directory()) {
+        CopyRow origin = originOf(rows, each);
+        sourceOf.put(each.id(), origin.source());
+        copies.put(origin.source(), new Copy(each, origin, target.length(rows, each)));
+      }
+    }
+    if (phase() != Phase.COPYING) {
+      commits.forEach(each -> checkWhole(rows, each));
+    }
+    return true;
+  }
+
+  private static CopyRow originOf(RowSource rows, FileRow file) {
+    return Objects.requireNonNull(
+        rows.rows(MirrorTables.COPIES).get(file.id()), "a file in the mirror is no copy");
+  }
+
+  private void checkWhole(RowSource rows, Commit commit) {
+    Set<Boolean> present = new HashSet<>();
+    for (Part each : commit.parts()) {
+      FileEdits edits = sourceRow(each.file()).edits();
+      if (!left.contains(each.file())
+          && edits.truncations().unchangedSince(each.truncations()) >= each.end()
+          && edits.firstOffset() <= each.offset()) {
+        Copy copy = copies.get(each.file());
+        long length =
+            copy == null || copy.origin().truncations() < each.truncations() ? 0 : copy.length();
+        present.add(length > each.offset());
+        present.add(length >= each.end());
+      }
+    }
+    if (!commit.name().isEmpty() && !present.isEmpty()) {
+      TransactionRow last = new TransactionIndex(rows).lastCommit(commit.name());
+      present.add(last != null && last.status().sequence() >= commit.sequence());
+    }
+    if (present.size() > 1) {
+      run.anomaly("the mirror has only some of the parts or the name of " + commit);
+    }
+  }
+
+  /** Checks that every version of every copy is a prefix of the same version of its source. */
+  void checkBytes() {
+    for (Version each : target.versions()) {
+      Version origin =
+          new Version(Objects.requireNonNull(sourceOf.get(each.file())), each.truncations());
+      hitIf(each.truncations() > 0, CoverageProbe.MIRROR_CUT);
+      List<Piece> expected = source.pieces(origin);
+      // A copy may still have bytes that its source had trimmed by the time of a truncation.
+      long from = each.truncations() == 0 ? 0 : sourceRow(origin.file()).edits().firstOffset();
+      for (Piece piece : target.pieces(each)) {
+        if (!isAmong(piece, from, expected)) {
+          run.anomaly(
+              "the bytes of "
+                  + each
+                  + " from "
+                  + piece.offset()
+                  + " to "
+                  + piece.end()
+                  + " are not those of "
+                  + origin);
+        }
+      }
+    }
+  }
+
+  private static boolean isAmong(Piece piece, long from, List<Piece> expected) {
+    long start = Math.max(from, piece.offset());
+    long missing = Math.max(0, piece.end() - start);
+    for (Piece each : expected) {
+      long offset = Math.max(start, each.offset());
+      int count = (int) (Math.min(piece.end(), each.end()) - offset);
+      if (count > 0
+          && piece
+              .bytes()
+              .slice((int) (offset - piece.offset()), count)
+              .equals(each.bytes().slice((int) (offset - each.offset()), count))) {
+        missing -= count;
+      }
+    }
+    return missing == 0;
+  }
+
+  /** Returns how the target's tree differs from the source's. */
+  List<String> differences() {
+    Map<String, String> expected = sourceCluster.read(source::describe);
+    Map<String, String> actual = targetCluster.read(target::describe);
+    return Stream.concat(expected.keySet().stream(), actual.keySet().stream())
+        .distinct()
+        .filter(path -> !Objects.equals(expected.get(path), actual.get(path)))
+        .map(path -> "'" + path + "' is " + actual.get(path) + " instead of " + expected.get(path))
+        .toList();
+  }
+
+  /** Returns whether the mirror still polls a file. */
+  boolean hasActiveCopies() {
+    return !targetCluster
+        .read(rows -> new MirrorIndex(rows).active(Objects.requireNonNull(mirror).id(), 0, 1))
+        .isEmpty();
+  }
+
+  void hitIf(boolean reached, CoverageProbe probe) {
+    if (reached) {
+      sourceCluster.coverage().counts().hit(probe);
+    }
+  }
+}

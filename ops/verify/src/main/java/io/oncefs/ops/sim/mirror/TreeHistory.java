@@ -1,0 +1,172 @@
+package io.oncefs.ops.sim.mirror;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.chunks.FileExtent;
+import io.oncefs.master.core.feed.EventRecorder;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.ChunkSpan;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.protocol.Batch;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.IdempotencyRecord;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * Remembers the extents that each file of a tree has had, so that its bytes at any version can be
+ * rebuilt afterwards.
+ */
+final class TreeHistory {
+  /** A file between two truncations of the source. */
+  record Version(FileId file, long truncations) {}
+
+  /** Bytes of a file at an offset. */
+  record Piece(long offset, Slice bytes) {
+    long end() {
+      return offset + bytes.length();
+    }
+  }
+
+  private final SimCluster cluster;
+  private final String root;
+  private final Map<Version, Map<ChunkTables.ExtentKey, FileExtent>> extents =
+      new LinkedHashMap<>();
+
+  /** The rows of the entries that are in the tree now, by their relative paths. */
+  final Map<String, FileRow> entries = new TreeMap<>();
+
+  TreeHistory(SimCluster cluster, String root) {
+    this.cluster = cluster;
+    this.root = root;
+  }
+
+  /** Looks at the tree after a log entry. */
+  void observe(RowSource rows, ToLongFunction<FileRow> truncations) {
+    entries.clear();
+    FileTree tree = new FileTree(rows);
+    FileRow top = tree.walk(new FilePath(root)).found();
+    if (top != null) {
+      collect(tree, "", top);
+    }
+    ChunkIndex index = new ChunkIndex(rows);
+    for (FileRow each : entries.values()) {
+      if (!each.directory()) {
+        Map<ChunkTables.ExtentKey, FileExtent> known =
+            extents.computeIfAbsent(
+                new Version(each.id(), truncations.applyAsLong(each)),
+                version -> new LinkedHashMap<>());
+        if (each.chunks() > 0) {
+          index
+              .firstExtents(each.id(), Integer.MAX_VALUE)
+              .forEach(extent -> known.put(extent.place(), extent));
+        }
+      }
+    }
+  }
+
+  private void collect(FileTree tree, String path, FileRow row) {
+    entries.put(path, row);
+    if (row.directory()) {
+      tree.children(row.id(), "", Integer.MAX_VALUE)
+          .forEach(each -> collect(tree, path + "/" + each.name(), each));
+    }
+  }
+
+  Set<Version> versions() {
+    return extents.keySet();
+  }
+
+  /** Returns the committed length of a file. */
+  long length(RowSource rows, FileRow file) {
+    ChunkId tail = file.tail();
+    return file.sealedLength()
+        + (tail == null
+            ? 0
+            : batches(rows, tail).stream().mapToLong(each -> each.payload().length()).sum());
+  }
+
+  private List<Batch> batches(RowSource rows, ChunkId chunk) {
+    return cluster.oracle.committedBatches(chunk, new ChunkIndex(rows).decidedLsn(chunk));
+  }
+
+  /** Returns all bytes that a version has had, including trimmed ones. */
+  List<Piece> pieces(Version version) {
+    List<Piece> pieces = new ArrayList<>();
+    for (FileExtent each : extents.getOrDefault(version, Map.of()).values()) {
+      ByteArrayOutputStream all = new ByteArrayOutputStream();
+      cluster
+          .read(rows -> batches(rows, each.chunk().id()))
+          .forEach(batch -> all.writeBytes(batch.payload().toBytes()));
+      Slice chunk = Slice.of(all.toByteArray());
+      pieces.add(
+          new Piece(
+              each.start(),
+              each.span().equals(ChunkSpan.WHOLE)
+                  ? chunk
+                  : chunk.slice((int) each.span().offset(), (int) each.span().length())));
+    }
+    return pieces;
+  }
+
+  /** Returns the appends of named writers that a version has whole, in order. */
+  List<Batch> namedAppends(Version version) {
+    List<Batch> appends = new ArrayList<>();
+    for (FileExtent each : extents.getOrDefault(version, Map.of()).values()) {
+      boolean own =
+          each.chunk().file().equals(version.file())
+              && each.chunk().start() == each.start()
+              && each.span().offset() == 0;
+      long end = each.span().equals(ChunkSpan.WHOLE) ? Long.MAX_VALUE : each.end();
+      for (Batch batch :
+          own ? cluster.read(rows -> batches(rows, each.chunk().id())) : List.<Batch>of()) {
+        int at = 0;
+        for (IdempotencyRecord record : batch.records()) {
+          if (record.writer().isNamed()
+              && record.length() > 0
+              && record.offset() + record.length() <= end) {
+            appends.add(new Batch(List.of(record), batch.payload().slice(at, record.length())));
+          }
+          at += record.length();
+        }
+      }
+    }
+    appends.sort(Comparator.comparingLong(each -> each.records().get(0).offset()));
+    return appends;
+  }
+
+  /** Describes everything but the bytes of each entry that a complete mirror must have too. */
+  Map<String, String> describe(RowSource rows) {
+    Map<String, String> described = new TreeMap<>();
+    entries.forEach(
+        (path, row) ->
+            described.put(
+                path,
+                EventRecorder.stateOf(rows, row)
+                    + (row.directory()
+                        ? ""
+                        : " from "
+                            + row.edits().firstOffset()
+                            + " to "
+                            + length(rows, row)
+                            + " modified "
+                            + row.modifiedMillis()
+                            + (row.edits().access() == FileStatus.Access.WRITABLE
+                                ? ""
+                                : ", finished"))));
+    return described;
+  }
+}

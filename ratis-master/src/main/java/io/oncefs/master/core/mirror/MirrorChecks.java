@@ -1,0 +1,74 @@
+package io.oncefs.master.core.mirror;
+
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.transactions.Transactions;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.protocol.EntryState;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.NamedCommit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the change of a mirror before it is logged. The checks return the problem, or null if
+ * there is none.
+ */
+public final class MirrorChecks {
+  /** Stands for the longest path of a copy in the staging directory. */
+  private static final String LONGEST_STAGED = "/" + "s".repeat(40) + "/" + Long.MAX_VALUE;
+
+  private static final long OFFSET_MAX = 1L << 62;
+
+  private MirrorChecks() {}
+
+  public static @Nullable String problemWith(MirrorChange change) {
+    String problem = FilePath.problemWith(change.path());
+    problem = problem != null ? problem : problemWith(change.path(), LONGEST_STAGED);
+    for (MirrorStep each : change.steps()) {
+      problem = problem != null ? problem : problemWith(change.path(), each);
+    }
+    return problem;
+  }
+
+  private static @Nullable String problemWith(String root, MirrorStep step) {
+    if (step instanceof MirrorStep.PlaceFile place) {
+      return problemWith(root, place.path(), place.state());
+    } else if (step instanceof MirrorStep.PlaceDirectory place) {
+      String problem = problemWith(root, place.from());
+      return problem != null ? problem : problemWith(root, place.path(), place.state());
+    } else if (step instanceof MirrorStep.RemoveDirectory remove) {
+      return remove.path().isEmpty()
+          ? "a mirror cannot remove its own directory"
+          : problemWith(root, remove.path());
+    } else if (step instanceof MirrorStep.Begin begin) {
+      return problemWith(begin.names());
+    } else if (step instanceof MirrorStep.SetNames set) {
+      return problemWith(set.names());
+    }
+    return step instanceof MirrorStep.Trim trim && trim.offset() > OFFSET_MAX
+        ? "no file has the offset " + trim.offset()
+        : null;
+  }
+
+  private static @Nullable String problemWith(String root, String path, EntryState state) {
+    return state.permission().mode() < 0 ? "a mode must not be negative" : problemWith(root, path);
+  }
+
+  private static @Nullable String problemWith(String root, String path) {
+    return path.isEmpty() || path.startsWith("/")
+        ? FilePath.problemWith(MirroredTree.absolute(root, path))
+        : "a path in a mirror must begin with '/'";
+  }
+
+  private static @Nullable String problemWith(List<NamedCommit> names) {
+    return names.stream()
+            .allMatch(
+                each ->
+                    Transactions.problemWithName(each.name()) == null
+                        && each.sequence() >= 1
+                        && each.sequence() <= Limits.TRANSACTION_SEQUENCE_MAX)
+        ? null
+        : "a transaction's name or sequence is invalid";
+  }
+}

@@ -1,0 +1,305 @@
+package io.oncefs.master.core.mirror;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.feed.EventRecorder;
+import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.namespace.MirrorTables;
+import io.oncefs.master.core.namespace.MirrorTables.SourceKey;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.operations.OperationContext;
+import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.model.CopyRow;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.MirrorRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.EntryState;
+import io.oncefs.protocol.FeedEvent;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorCopy;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the steps that change the files and directories of one mirror. It builds them from
+ * ordinary changes, so quotas, snapshots and feeds on the target work as usual.
+ */
+final class MirroredTree {
+  /** Hides a directory until its own permission is known. */
+  private static final Permission PRIVATE = new Permission("", "", 0b111_000_000);
+
+  private final OperationContext context;
+  private final Namespace namespace;
+  private final TableSource tables;
+  private final MirrorIndex index;
+  private final RequestId request;
+  private final String root;
+  private final long mirror;
+  private final String staging;
+  private final Stamp now;
+
+  MirroredTree(OperationContext context, MirrorChange change, MirrorRow row, Stamp now) {
+    this.context = context;
+    this.namespace = context.namespace();
+    this.tables = namespace.tables();
+    this.index = new MirrorIndex(tables::table);
+    this.request = change.request();
+    this.root = change.path();
+    this.mirror = row.id();
+    this.staging = absolute(root, "/" + row.stagingName());
+    this.now = now;
+  }
+
+  static String absolute(String root, String path) {
+    return root.equals("/") && !path.isEmpty() ? path : root + path;
+  }
+
+  /** Returns the file whose tail must be sealed before a step, or null if there is none. */
+  @Nullable FileRow toSeal(MirrorStep step) {
+    if (step instanceof MirrorStep.Activate activate) {
+      return fileIf(activate.source(), MirrorCopy::removed);
+    } else if (step instanceof MirrorStep.Cut cut) {
+      return fileIf(cut.source(), copy -> true);
+    } else if (step instanceof MirrorStep.Trim trim) {
+      return fileIf(trim.source(), copy -> trim.offset() > copy.file().sealedLength());
+    } else if (step instanceof MirrorStep.Settle settle) {
+      return fileIf(settle.source(), copy -> true);
+    } else if (step instanceof MirrorStep.PlaceFile place) {
+      return fileIf(place.source(), copy -> !copy.file().options().equals(place.state().options()));
+    }
+    return step instanceof MirrorStep.RemoveFile remove
+        ? fileIf(remove.source(), copy -> true)
+        : null;
+  }
+
+  private @Nullable FileRow fileIf(FileId source, Predicate<MirrorCopy> condition) {
+    MirrorCopy copy = index.copyOf(mirror, source);
+    return copy != null && condition.test(copy)
+        ? namespace.tree().existing(copy.file().file())
+        : null;
+  }
+
+  /** Applies a step whose tail is sealed. */
+  void apply(MirrorStep step) throws StepRefused {
+    if (step instanceof MirrorStep.Activate activate) {
+      activate(activate);
+    } else if (step instanceof MirrorStep.Cut cut) {
+      cut(cut);
+    } else if (step instanceof MirrorStep.Trim trim) {
+      trim(trim);
+    } else if (step instanceof MirrorStep.Settle settle) {
+      settle(settle);
+    } else if (step instanceof MirrorStep.PlaceFile place) {
+      placeFile(place);
+    } else if (step instanceof MirrorStep.PlaceDirectory place) {
+      placeDirectory(place);
+    } else if (step instanceof MirrorStep.RemoveFile remove) {
+      MirrorCopy copy = present(remove.source());
+      tables.table(MirrorTables.ACTIVE).delete(key(remove.source()));
+      if (copy != null) {
+        remove(pathOf(copy));
+      }
+    } else {
+      remove(
+          step instanceof MirrorStep.RemoveDirectory remove
+              ? absolute(root, remove.path())
+              : staging);
+    }
+  }
+
+  private void activate(MirrorStep.Activate step) throws StepRefused {
+    FileOptions options = step.options();
+    if (present(step.source()) == null) {
+      if (options == null) {
+        return;
+      }
+      String path = staging + "/" + step.source().value();
+      makeParents(path);
+      run(new MasterRequest.CreateFile(request, path, options, false, true));
+      FileId created = existing(path).id();
+      tables.table(MirrorTables.COPIES).put(created, new CopyRow(mirror, step.source(), 0, 0));
+      tables.table(MirrorTables.BY_SOURCE).put(key(step.source()), created);
+    }
+    tables.table(MirrorTables.ACTIVE).put(key(step.source()), Present.HERE);
+  }
+
+  private void cut(MirrorStep.Cut step) throws StepRefused {
+    MirrorCopy copy = present(step.source());
+    if (copy != null && copy.truncations() < step.truncations()) {
+      if (step.length() < copy.file().sealedLength()) {
+        run(
+            new FileChange.Truncate(
+                request, pathOf(copy), Math.max(step.length(), copy.file().firstOffset())));
+      }
+      store(copy, step.truncations(), copy.settledChunk());
+    }
+  }
+
+  private void trim(MirrorStep.Trim step) throws StepRefused {
+    MirrorCopy copy = present(step.source());
+    if (copy != null) {
+      long length = copy.file().sealedLength();
+      run(new FileChange.Trim(request, pathOf(copy), Math.min(step.offset(), length)));
+      if (step.offset() > length) {
+        context.extents().skipTo(namespace.tree().existing(copy.file().file()), step.offset());
+      }
+    }
+  }
+
+  private void settle(MirrorStep.Settle step) throws StepRefused {
+    MirrorCopy copy = present(step.source());
+    if (copy != null) {
+      if (step.finished() && copy.file().access() == Access.WRITABLE) {
+        run(new FileChange.Concat(request, pathOf(copy), List.of(), true));
+      }
+      if (step.modifiedMillis() >= 0 && step.modifiedMillis() != copy.file().modifiedMillis()) {
+        run(new FileChange.SetModified(request, pathOf(copy), step.modifiedMillis()));
+      }
+      store(copy, copy.truncations(), step.lastChunk());
+    }
+    tables.table(MirrorTables.ACTIVE).delete(key(step.source()));
+  }
+
+  private void placeFile(MirrorStep.PlaceFile step) throws StepRefused {
+    MirrorCopy copy = present(step.source());
+    if (copy != null) {
+      String from = pathOf(copy);
+      String to = absolute(root, step.path());
+      setState(from, step.state());
+      if (!from.equals(to)) {
+        makeParents(to);
+        run(new MasterRequest.Rename(request, from, to, true));
+      }
+    }
+  }
+
+  private void placeDirectory(MirrorStep.PlaceDirectory step) throws StepRefused {
+    String from = absolute(root, step.from());
+    String to = absolute(root, step.path());
+    makeParents(to);
+    run(
+        !step.from().isEmpty() && find(from) != null
+            ? new MasterRequest.Rename(request, from, to, false)
+            : new MasterRequest.MakeDirectory(request, to, true));
+    setState(to, step.state());
+  }
+
+  /** An event may name an entry in a directory that the listing has yet to reach. */
+  private void makeParents(String path) throws StepRefused {
+    PathWalk walk = namespace.tree().walk(new FilePath(path));
+    for (int depth = walk.depth() + 1; depth < walk.path().names().size(); depth++) {
+      String parent = walk.path().prefix(depth);
+      run(new MasterRequest.MakeDirectory(request, parent, false));
+      namespace.set(NamespaceTables.PERMISSIONS, existing(parent).id(), PRIVATE);
+    }
+  }
+
+  private void setState(String path, EntryState wanted) throws StepRefused {
+    FileRow row = existing(path);
+    EntryState actual = EventRecorder.stateOf(tables::table, row);
+    Permission permission = wanted.permission();
+    if (!permission.equals(actual.permission())) {
+      run(
+          new FileChange.SetPermission(
+              request, path, permission.owner(), permission.group(), permission.mode()));
+      // That change cannot remove an owner or a group.
+      namespace.set(NamespaceTables.PERMISSIONS, row.id(), permission);
+    }
+    if (!wanted.attributes().equals(actual.attributes())) {
+      run(
+          new FileChange.SetAttributes(
+              request,
+              path,
+              wanted.attributes(),
+              actual.attributes().stream().map(Attribute::name).toList()));
+    }
+    if (!Objects.equals(wanted.retention(), actual.retention())
+        || !Objects.equals(wanted.retentionUser(), actual.retentionUser())) {
+      run(new FileChange.SetRetention(request, path, wanted.retention()), wanted.retentionUser());
+    }
+    if (!row.directory() && !wanted.options().equals(actual.options())) {
+      run(
+          new FileChange.SetReplication(
+              request, path, wanted.options().replication(), wanted.options().minimumReplicas()));
+    }
+  }
+
+  private void remove(String path) throws StepRefused {
+    if (find(path) != null) {
+      run(new MasterRequest.Delete(request, path, true));
+    }
+  }
+
+  /** Deletes the staging directory if it is empty, without filling the trash. */
+  void removeEmptyStaging() {
+    FileRow directory = find(staging);
+    if (directory != null && namespace.tree().isEmpty(directory.id())) {
+      context.snapshots().beforeChange(directory);
+      EventRecorder events = EventRecorder.ifNeeded(tables, now);
+      if (events != null) {
+        events.addedOrDeleted(FeedEvent.Kind.DELETE, directory);
+      }
+      namespace.destroy(directory, now.wallMillis());
+    }
+  }
+
+  private void store(MirrorCopy copy, long truncations, long settledChunk) {
+    tables
+        .table(MirrorTables.COPIES)
+        .put(copy.file().file(), new CopyRow(mirror, copy.source(), truncations, settledChunk));
+  }
+
+  private SourceKey key(FileId source) {
+    return new SourceKey(mirror, source.value());
+  }
+
+  private @Nullable MirrorCopy present(FileId source) {
+    MirrorCopy copy = index.copyOf(mirror, source);
+    return copy == null || copy.removed() ? null : copy;
+  }
+
+  private String pathOf(MirrorCopy copy) {
+    return Objects.requireNonNull(namespace.tree().pathOf(copy.file().file()));
+  }
+
+  private @Nullable FileRow find(String path) {
+    return namespace.tree().walk(new FilePath(path)).found();
+  }
+
+  private FileRow existing(String path) {
+    return Objects.requireNonNull(find(path));
+  }
+
+  private void run(MasterRequest.Change change) throws StepRefused {
+    run(change, null);
+  }
+
+  private void run(MasterRequest.Change change, @Nullable User user) throws StepRefused {
+    Result result = NamespaceOperations.applyForMirror(change, user, context, now);
+    if (result instanceof Refused refused) {
+      throw new StepRefused(refused);
+    } else if (result instanceof Result.Blocked) {
+      // The leader would propose all steps again, but the earlier ones have taken effect.
+      throw new StepRefused(
+          new Refused(Code.STALE, "the usage of " + root + " is still being counted"));
+    }
+  }
+}

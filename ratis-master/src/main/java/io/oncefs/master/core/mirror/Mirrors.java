@@ -1,0 +1,299 @@
+package io.oncefs.master.core.mirror;
+
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.feed.Feeds;
+import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.namespace.MirrorTables;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.operations.OperationContext;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.transactions.Transactions;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.MirrorRow;
+import io.oncefs.master.model.MirrorRow.Health;
+import io.oncefs.master.model.MirrorRow.Lease;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorStatus.Phase;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.TransactionChange;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the logged changes of mirrors.
+ *
+ * <pre>
+ * from       event                                to
+ * (none)     a process attaches                   COPYING
+ * COPYING    a heartbeat reports a lag            FOLLOWING
+ * either     promote                              PROMOTING
+ * PROMOTING  promote, once every tail is sealed   PROMOTED
+ * </pre>
+ *
+ * <p>Only the session that attached last may change a mirror, so the lease decides nothing but
+ * which process does the work.
+ */
+public final class Mirrors {
+  private static final long LEASE_MILLIS = 10_000;
+
+  private final OperationContext context;
+  private final Namespace namespace;
+  private final Counters counters;
+  private final MirrorIndex index;
+  private final Transactions transactions;
+
+  public Mirrors(OperationContext context, Transactions transactions) {
+    this.context = context;
+    this.namespace = context.namespace();
+    this.counters = context.counters();
+    this.index = new MirrorIndex(namespace.tables()::table);
+    this.transactions = transactions;
+  }
+
+  /** Applies a valid change. */
+  public Result apply(MirrorChange change, Stamp now) {
+    try {
+      Result blocked = sealFirst(change, now);
+      return blocked != null ? blocked : applySteps(change, now);
+    } catch (StepRefused refused) {
+      return refused.refusal();
+    }
+  }
+
+  /** Returns the tails that some step needs sealed, or null if there are none. */
+  private @Nullable Result sealFirst(MirrorChange change, Stamp now) throws StepRefused {
+    if (change.steps().stream().noneMatch(MirrorStep::needsSession)) {
+      return null;
+    }
+    MirroredTree tree = new MirroredTree(context, change, ofSession(change), now);
+    return OperationContext.sealFirst(
+        change.steps().stream().map(tree::toSeal).filter(Objects::nonNull).distinct().toList());
+  }
+
+  private Result applySteps(MirrorChange change, Stamp now) throws StepRefused {
+    for (MirrorStep each : change.steps()) {
+      if (each instanceof MirrorStep.Begin begin) {
+        return begin(change, begin, now);
+      } else if (each instanceof MirrorStep.Promote promote) {
+        return promote(change, promote.force(), now);
+      }
+      apply(change, each, now);
+    }
+    MirrorIndex.Enclosing mirror = index.at(change.path());
+    if (mirror != null && mirror.row().isRunning()) {
+      new MirroredTree(context, change, mirror.row(), now).removeEmptyStaging();
+    }
+    return status(change);
+  }
+
+  private void apply(MirrorChange change, MirrorStep step, Stamp now) throws StepRefused {
+    if (step instanceof MirrorStep.RecordDetails) {
+      if (!new Feeds(namespace.tables()).recordDetails(directory(change).id(), now.wallMillis())) {
+        throw new StepRefused(Feeds.TOO_MANY);
+      }
+      return;
+    } else if (step instanceof MirrorStep.Attach attach) {
+      attach(change, attach, now);
+      return;
+    }
+    MirrorRow row = step.needsSession() ? ofSession(change) : running(change);
+    Health health = row.health();
+    if (step instanceof MirrorStep.Report report) {
+      store(
+          change,
+          row.with(new Health(health.currentMillis(), health.skippedBytes(), report.problem())));
+    } else if (step instanceof MirrorStep.Heartbeat heartbeat) {
+      boolean known = heartbeat.lagMillis() >= 0;
+      long current = known ? now.wallMillis() - heartbeat.lagMillis() : health.currentMillis();
+      store(
+          change,
+          row.with(known ? Phase.FOLLOWING : row.phase())
+              .with(new Lease(row.lease().holder(), change.session(), now))
+              .with(new Health(current, health.skippedBytes(), known ? "" : health.problem())));
+    } else if (step instanceof MirrorStep.Progress progress) {
+      store(
+          change,
+          row.with(progress).with(new Health(health.currentMillis(), health.skippedBytes(), "")));
+    } else if (step instanceof MirrorStep.SetNames set) {
+      transactions.setLastCommits(set.names(), row.id(), now);
+    } else {
+      new MirroredTree(context, change, row, now).apply(step);
+      if (step instanceof MirrorStep.Trim trim) {
+        store(
+            change,
+            row.with(
+                new Health(
+                    health.currentMillis(),
+                    health.skippedBytes() + trim.skippedBytes(),
+                    health.problem())));
+      }
+    }
+  }
+
+  private void attach(MirrorChange change, MirrorStep.Attach step, Stamp now) throws StepRefused {
+    Lease lease = new Lease(step.holder(), change.session(), now);
+    if (index.at(change.path()) == null) {
+      create(change, step, lease, now);
+      return;
+    }
+    MirrorRow row = running(change);
+    if (!row.source().equals(step.source())) {
+      throw new StepRefused(
+          Code.INVALID,
+          change.path() + " is a mirror of " + row.source() + ", not of " + step.source());
+    } else if (row.lease().holder() != step.holder()
+        && now.clusterTimeMillis() - row.lease().renewed().clusterTimeMillis() < LEASE_MILLIS) {
+      throw anotherProcess(change);
+    }
+    store(change, abortPending(change, row, now).with(lease));
+  }
+
+  private void create(MirrorChange change, MirrorStep.Attach step, Lease lease, Stamp now)
+      throws StepRefused {
+    if (counters.get(Counter.MIRRORS) >= Limits.MIRRORS_MAX) {
+      throw new StepRefused(
+          new Result.Refused(
+              Code.LIMIT,
+              "a cluster has at most "
+                  + Limits.MIRRORS_MAX
+                  + " mirrors, including those in the trash",
+              Limits.MIRRORS_MAX));
+    }
+    MasterRequest.Change make =
+        new MasterRequest.MakeDirectory(change.request(), change.path(), true);
+    if (NamespaceOperations.apply(make, null, context, now) instanceof Result.Refused refused) {
+      throw new StepRefused(refused);
+    } else if (!namespace.tree().isEmpty(directory(change).id())) {
+      throw new StepRefused(
+          Code.DIRECTORY_NOT_EMPTY,
+          change.path() + " is not empty; a new mirror needs a directory that is missing or empty");
+    }
+    counters.add(Counter.MIRRORS, 1);
+    store(
+        change,
+        new MirrorRow(
+            counters.getAndIncrement(Counter.NEXT_FILE),
+            now.wallMillis(),
+            step.source(),
+            Phase.COPYING,
+            new MirrorStep.Progress(step.start(), true),
+            lease,
+            new Health(now.wallMillis(), 0, ""),
+            null));
+  }
+
+  private Result begin(MirrorChange change, MirrorStep.Begin step, Stamp now) throws StepRefused {
+    MirrorRow row = abortPending(change, ofSession(change), now);
+    Result result =
+        transactions.apply(
+            new TransactionChange.BeginTransaction(
+                change.request(), "", 0, Limits.TRANSACTION_TIMEOUT_MILLIS_MAX),
+            now);
+    store(
+        change,
+        result instanceof Result.Transaction begun
+            ? row.withPending(new MirrorRow.Pending(begun.status().id(), step))
+            : row);
+    return result;
+  }
+
+  private MirrorRow abortPending(MirrorChange change, MirrorRow row, Stamp now) {
+    MirrorRow.Pending pending = row.pending();
+    if (pending != null) {
+      Result unused =
+          transactions.apply(
+              new TransactionChange.AbortTransaction(change.request(), pending.transaction()), now);
+    }
+    return row.withPending(null);
+  }
+
+  /**
+   * The leader repeats this step until it has sealed every tail that could still accept a replay.
+   */
+  private Result promote(MirrorChange change, boolean force, Stamp now) throws StepRefused {
+    MirrorRow row = existing(change);
+    if (row.phase() == Phase.PROMOTED) {
+      return status(change);
+    } else if (row.phase() == Phase.COPYING && !force) {
+      throw new StepRefused(
+          Code.PRECONDITION_FAILED,
+          "the first copy into "
+              + change.path()
+              + " is incomplete, so files and parts of transactions are missing; --force promotes"
+              + " it anyway");
+    }
+    row = abortPending(change, row, now).with(Phase.PROMOTING);
+    store(change, row);
+    Result blocked =
+        OperationContext.sealFirst(
+            index.active(row.id(), 0, Integer.MAX_VALUE).stream()
+                .map(each -> namespace.tree().existing(each.file().file()))
+                .toList());
+    if (blocked != null) {
+      return blocked;
+    }
+    new MirroredTree(context, change, row, now).apply(new MirrorStep.ClearStaging());
+    store(
+        change,
+        row.with(Phase.PROMOTED)
+            .with(new Health(row.health().currentMillis(), row.health().skippedBytes(), "")));
+    counters.add(Counter.MIRRORS, -1);
+    return status(change);
+  }
+
+  private MirrorRow ofSession(MirrorChange change) throws StepRefused {
+    MirrorRow row = running(change);
+    if (row.lease().session() != change.session()) {
+      throw anotherProcess(change);
+    }
+    return row;
+  }
+
+  private static StepRefused anotherProcess(MirrorChange change) {
+    return new StepRefused(
+        Code.PRECONDITION_FAILED, "another process is mirroring into " + change.path());
+  }
+
+  private MirrorRow running(MirrorChange change) throws StepRefused {
+    MirrorRow row = existing(change);
+    if (!row.isRunning()) {
+      throw new StepRefused(
+          Code.FINISHED, change.path() + " was promoted, so it is no longer a mirror");
+    }
+    return row;
+  }
+
+  private MirrorRow existing(MirrorChange change) throws StepRefused {
+    MirrorIndex.Enclosing mirror = index.at(change.path());
+    if (mirror == null) {
+      throw new StepRefused(MirrorIndex.noMirror(change.path()));
+    }
+    return mirror.row();
+  }
+
+  private FileRow directory(MirrorChange change) throws StepRefused {
+    PathWalk walk = namespace.tree().walk(new FilePath(change.path()));
+    if (walk.found() == null) {
+      throw new StepRefused(walk.refusal());
+    } else if (!walk.deepest().directory()) {
+      throw new StepRefused(Code.NOT_A_DIRECTORY, change.path() + " is a file, not a directory");
+    }
+    return walk.deepest();
+  }
+
+  private void store(MirrorChange change, MirrorRow row) throws StepRefused {
+    namespace.set(MirrorTables.MIRRORS, directory(change).id(), row);
+  }
+
+  private Result status(MirrorChange change) throws StepRefused {
+    return Namespace.entry(new FilePath(change.path()), directory(change));
+  }
+}

@@ -1,0 +1,79 @@
+package io.oncefs.master.log.codec;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.log.codec.proto.MirrorRows;
+import io.oncefs.master.model.CopyRow;
+import io.oncefs.master.model.MirrorRow;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.master.tables.Codec;
+import io.oncefs.protocol.MirrorStatus;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.wire.codec.MirrorStepCodec;
+
+/** Encodes the rows of mirrors. */
+public final class MirrorCodecs {
+  public static final Codec<MirrorRow> MIRROR =
+      RowCodecs.codec(
+          MirrorRows.MirrorRow.parser(), MirrorCodecs::writeMirror, MirrorCodecs::readMirror);
+  public static final Codec<CopyRow> COPY =
+      RowCodecs.codec(MirrorRows.CopyRow.parser(), MirrorCodecs::writeCopy, MirrorCodecs::readCopy);
+
+  private MirrorCodecs() {}
+
+  private static MirrorRows.MirrorRow writeMirror(MirrorRow row) {
+    MirrorRows.MirrorRow.Builder to =
+        MirrorRows.MirrorRow.newBuilder()
+            .setId(row.id())
+            .setCreatedMillis(row.createdMillis())
+            .setSource(row.source())
+            .setPhase(MirrorRows.MirrorRow.Phase.valueOf(row.phase().name()))
+            .setProgress(MirrorStepCodec.encode(row.progress()))
+            .setHolder(row.lease().holder())
+            .setSession(row.lease().session())
+            .setHeartbeatClusterTimeMillis(row.lease().renewed().clusterTimeMillis())
+            .setHeartbeatWallMillis(row.lease().renewed().wallMillis())
+            .setCurrentMillis(row.health().currentMillis())
+            .setSkippedBytes(row.health().skippedBytes())
+            .setProblem(row.health().problem());
+    MirrorRow.Pending pending = row.pending();
+    if (pending != null) {
+      to.setTransaction(pending.transaction()).setBegin(MirrorStepCodec.encode(pending.begin()));
+    }
+    return to.build();
+  }
+
+  private static MirrorRow readMirror(MirrorRows.MirrorRow from) {
+    return new MirrorRow(
+        from.getId(),
+        from.getCreatedMillis(),
+        from.getSource(),
+        MirrorStatus.Phase.valueOf(from.getPhase().name()),
+        (MirrorStep.Progress) MirrorStepCodec.decode(from.getProgress()),
+        new MirrorRow.Lease(
+            from.getHolder(),
+            from.getSession(),
+            new Stamp(from.getHeartbeatWallMillis(), from.getHeartbeatClusterTimeMillis())),
+        new MirrorRow.Health(from.getCurrentMillis(), from.getSkippedBytes(), from.getProblem()),
+        from.getTransaction() == 0
+            ? null
+            : new MirrorRow.Pending(
+                from.getTransaction(), (MirrorStep.Begin) MirrorStepCodec.decode(from.getBegin())));
+  }
+
+  private static MirrorRows.CopyRow writeCopy(CopyRow row) {
+    return MirrorRows.CopyRow.newBuilder()
+        .setMirror(row.mirror())
+        .setSource(row.source().value())
+        .setTruncations(row.truncations())
+        .setSettledChunk(row.settledChunk())
+        .build();
+  }
+
+  private static CopyRow readCopy(MirrorRows.CopyRow from) {
+    return new CopyRow(
+        from.getMirror(),
+        new FileId(from.getSource()),
+        from.getTruncations(),
+        from.getSettledChunk());
+  }
+}

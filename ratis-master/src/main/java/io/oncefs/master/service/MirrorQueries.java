@@ -1,0 +1,51 @@
+package io.oncefs.master.service;
+
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/** Answers the reads of mirrors on their target cluster. */
+final class MirrorQueries {
+  private MirrorQueries() {}
+
+  static MasterReply mirrors(RowSource rows, MasterRequest.ListMirrors request) {
+    MirrorIndex index = new MirrorIndex(rows);
+    if (request.path().isEmpty()) {
+      return new MasterReply.Mirrors(
+          index.all().stream()
+              .sorted(Comparator.comparing(MirrorStatus::phase))
+              .limit(Limits.PAGE_MAX)
+              .toList());
+    }
+    String problem = FilePath.problemWith(request.path());
+    if (problem != null) {
+      return new MasterReply.Failed(MasterReply.Failed.Code.INVALID, problem);
+    }
+    MirrorIndex.Enclosing mirror = index.at(request.path());
+    return new MasterReply.Mirrors(
+        mirror == null ? List.of() : List.of(MirrorIndex.status(request.path(), mirror.row())));
+  }
+
+  static MasterReply copies(RowSource rows, MasterRequest.ListCopies request) {
+    MirrorIndex index = new MirrorIndex(rows);
+    MirrorIndex.Enclosing mirror = index.at(request.path());
+    if (mirror == null) {
+      return ReplyFactory.failed(MirrorIndex.noMirror(request.path()));
+    }
+    long id = mirror.row().id();
+    return new MasterReply.Copies(
+        request.sources().isEmpty()
+            ? index.active(id, request.startAfter(), Limits.PAGE_MAX)
+            : request.sources().stream()
+                .map(each -> index.copyOf(id, each))
+                .filter(Objects::nonNull)
+                .toList());
+  }
+}

@@ -1,0 +1,45 @@
+package io.oncefs.master.service;
+
+import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.protocol.MirrorStatus;
+import java.util.List;
+
+/**
+ * Sums up the mirrors into a cluster that are not promoted.
+ *
+ * @param copying how many have not completed their first copy
+ * @param failing how many have reported a problem
+ * @param lagMillis the greatest lag, which grows while no process runs. During a first copy, only
+ *     the time since the last heartbeat counts.
+ */
+public record MirrorSummary(
+    long count, long copying, long failing, long lagMillis, long skippedBytes) {
+  static MirrorSummary of(RowSource rows, long wallMillis) {
+    MirrorIndex index = new MirrorIndex(rows);
+    List<MirrorStatus> all =
+        index.hasMirrors()
+            ? index.all().stream()
+                .filter(each -> each.phase() != MirrorStatus.Phase.PROMOTED)
+                .toList()
+            : List.of();
+    return new MirrorSummary(
+        all.size(),
+        all.stream().filter(MirrorSummary::isCopying).count(),
+        all.stream().filter(each -> !each.problem().isEmpty()).count(),
+        all.stream()
+            .mapToLong(
+                each ->
+                    Math.max(
+                        0,
+                        wallMillis
+                            - (isCopying(each) ? each.heartbeatMillis() : each.currentMillis())))
+            .max()
+            .orElse(0),
+        all.stream().mapToLong(MirrorStatus::skippedBytes).sum());
+  }
+
+  private static boolean isCopying(MirrorStatus mirror) {
+    return mirror.phase() == MirrorStatus.Phase.COPYING;
+  }
+}

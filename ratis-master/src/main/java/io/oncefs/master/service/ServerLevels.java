@@ -154,10 +154,9 @@ final class ServerLevels {
 
   private void checkChunkservers(FeatureLevel level, Obstacles found) {
     ServerList registered = views.read(views::serverList);
-    // Stripes prove that the cluster was at level 6 before the restore. Waiting for a lost server
-    // would keep them unreadable.
-    // Every release that can write stripes supports the levels up to this one.
-    boolean reachedBefore = FeatureLevel.V7.includes(level) && hasRestoredStripes.getAsBoolean();
+    // Stripes prove that the cluster was at level 6 before the restore, and every release with that
+    // level supports level 8. Waiting for a lost server would keep them unreadable.
+    boolean reachedBefore = FeatureLevel.V8.includes(level) && hasRestoredStripes.getAsBoolean();
     for (ServerRow each : registered.servers()) {
       if (registered.adminState(each.store()).state() == AdminState.LEFT) {
         continue;

@@ -279,6 +279,22 @@ tests:
               runbook: ops/docs/monitoring.md#oncefsmirrorbehind
       - {alertname: OnceFSMirrorBehind, eval_time: 80m, exp_alerts: []}
 
+  - name: MirrorFailing
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_mirrors_failing{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSMirrorFailing, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSMirrorFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: A mirror cannot continue.
+              runbook: ops/docs/monitoring.md#oncefsmirrorfailing
+      - {alertname: OnceFSMirrorFailing, eval_time: 60m, exp_alerts: []}
+
   - name: MirrorSkipped
     interval: 1m
     input_series:
@@ -291,7 +307,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: prod, severity: warning}
             exp_annotations:
-              summary: A mirror has skipped bytes that its source had dropped.
+              summary: A mirror has left out bytes or entries.
               runbook: ops/docs/monitoring.md#oncefsmirrorskipped
       - {alertname: OnceFSMirrorSkipped, eval_time: 80m, exp_alerts: []}
 

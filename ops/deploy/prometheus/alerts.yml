@@ -127,13 +127,22 @@ groups:
           summary: "A mirror is more than five minutes behind its source."
           runbook: ops/docs/monitoring.md#oncefsmirrorbehind
 
+      - alert: OnceFSMirrorFailing
+        expr: min by (cluster) (oncefs_master_mirrors_failing) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A mirror cannot continue."
+          runbook: ops/docs/monitoring.md#oncefsmirrorfailing
+
       - alert: OnceFSMirrorSkipped
-        expr: max by (cluster) (delta(oncefs_master_mirror_skipped_bytes[1h])) > 0
+        expr: max by (cluster) (delta(oncefs_master_mirror_skipped_bytes[1h])) > 0 or max by (cluster) (delta(oncefs_master_mirror_skipped_entries[1h])) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "A mirror has skipped bytes that its source had dropped."
+          summary: "A mirror has left out bytes or entries."
           runbook: ops/docs/monitoring.md#oncefsmirrorskipped
 
       - alert: OnceFSTierFailing

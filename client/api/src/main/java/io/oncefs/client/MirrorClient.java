@@ -21,13 +21,15 @@ final class MirrorClient {
     this.session = session;
   }
 
-  Mirror start(ClusterSession source, String sourcePath, String path, long bytesPerSecond)
+  Mirror start(ClusterSession source, String sourcePath, String path, MirrorOptions options)
       throws OnceFsException {
+    long bytesPerSecond = options.bytesPerSecond();
     if (bytesPerSecond < 0) {
       throw new InvalidArgument("the bandwidth must not be negative: " + bytesPerSecond);
     }
     return new Mirror(
-        new MirrorSettings(TextChecks.path(sourcePath), TextChecks.path(path), bytesPerSecond),
+        new MirrorSettings(
+            TextChecks.path(sourcePath), TextChecks.path(path), bytesPerSecond, options.failback()),
         host,
         source,
         session);
@@ -47,6 +49,7 @@ final class MirrorClient {
                     Instant.ofEpochMilli(each.heartbeatMillis()),
                     Instant.ofEpochMilli(each.currentMillis()),
                     each.skippedBytes(),
+                    each.skippedEntries(),
                     each.problem()))
         .sorted(Comparator.comparing(MirrorInfo::path))
         .toList();

@@ -12,6 +12,8 @@ import java.time.Instant;
  * @param currentAsOf the mirror has everything that the source had at this time; until the first
  *     copy is complete, when it began
  * @param skippedBytes the bytes that the source trimmed before they could be copied
+ * @param skippedEntries how often an entry was left out, because its path is too long or reserved
+ *     on the target
  * @param problem why it cannot continue; empty if no problem was reported
  */
 public record MirrorInfo(
@@ -21,6 +23,7 @@ public record MirrorInfo(
     Instant lastHeartbeat,
     Instant currentAsOf,
     long skippedBytes,
+    long skippedEntries,
     String problem) {
   /** The states of a mirror, in their order. */
   public enum State {

@@ -737,11 +737,10 @@ public final class OnceFs implements AutoCloseable {
    *
    * @param path must be missing or empty for a new mirror. It is read-only until it is {@linkplain
    *     #promoteMirror promoted}.
-   * @param bytesPerSecond the most file content to copy; 0 for no limit
    */
-  public Mirror mirrorFrom(OnceFs source, String sourcePath, String path, long bytesPerSecond)
+  public Mirror mirrorFrom(OnceFs source, String sourcePath, String path, MirrorOptions options)
       throws OnceFsException {
-    return mirrors.start(source.session, sourcePath, path, bytesPerSecond);
+    return mirrors.start(source.session, sourcePath, path, options);
   }
 
   /**
@@ -757,9 +756,10 @@ public final class OnceFs implements AutoCloseable {
    * Ends a mirror for good, and makes its tree writable. The source is not contacted. Promoting it
    * again does nothing.
    *
-   * @param force whether to promote it although its first copy is incomplete
+   * @param force whether to promote it although its first copy, or that of a directory that was
+   *     moved into it, is incomplete
    * @throws NotFound if the path is not the directory of a mirror
-   * @throws PreconditionFailed if the first copy is incomplete and {@code force} is not set
+   * @throws PreconditionFailed if such a copy is incomplete and {@code force} is not set
    * @throws PermissionDenied if the caller is not an administrator
    */
   public void promoteMirror(String path, boolean force) throws OnceFsException {

@@ -9,6 +9,7 @@ package io.oncefs.protocol;
  * @param currentMillis the target has everything that the source had at this time; until the first
  *     copy is complete, when the mirror began
  * @param skippedBytes the bytes that the source dropped before they could be copied
+ * @param skippedEntries how often an entry was left out because the target cannot have its path
  * @param problem why it cannot continue; empty if it can
  */
 public record MirrorStatus(
@@ -19,6 +20,7 @@ public record MirrorStatus(
     long heartbeatMillis,
     long currentMillis,
     long skippedBytes,
+    long skippedEntries,
     String problem) {
   /** A mirror only moves forward through these phases. */
   public enum Phase {

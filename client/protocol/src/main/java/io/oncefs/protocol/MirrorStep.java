@@ -31,8 +31,10 @@ public sealed interface MirrorStep {
    *     silent.
    * @param source the mirrored directory's path on the source cluster
    * @param start where a new mirror begins in the source's feed
+   * @param failback whether the session may lower the sequences that names had before the mirror
    */
-  record Attach(long holder, String source, FeedPosition start) implements MirrorStep {}
+  record Attach(long holder, String source, FeedPosition start, boolean failback)
+      implements MirrorStep {}
 
   /**
    * Renews the holder's lease.

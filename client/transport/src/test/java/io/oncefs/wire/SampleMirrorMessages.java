@@ -58,7 +58,7 @@ final class SampleMirrorMessages {
     List<MirrorStep> steps =
         List.of(
             new MirrorStep.RecordDetails(),
-            new MirrorStep.Attach(-12, "/logs", POSITION),
+            new MirrorStep.Attach(-12, "/logs", POSITION, true),
             new MirrorStep.Heartbeat(-1),
             new MirrorStep.Report("problem"),
             PROGRESS,
@@ -71,7 +71,11 @@ final class SampleMirrorMessages {
             new MirrorStep.PlaceDirectory("/b", "/a", STATE),
             new MirrorStep.RemoveFile(FILE),
             new MirrorStep.RemoveDirectory("/d"),
-            new MirrorStep.PlaceDirectory("", "", new EntryState(FileOptions.DEFAULT, STATE.permission(), List.of(), null, null)), new MirrorStep.ClearStaging(),
+            new MirrorStep.PlaceDirectory(
+                "",
+                "",
+                new EntryState(FileOptions.DEFAULT, STATE.permission(), List.of(), null, null)),
+            new MirrorStep.ClearStaging(),
             new MirrorStep.Begin(NAMES, PROGRESS),
             new MirrorStep.SetNames(NAMES),
             new MirrorStep.Promote(false));
@@ -95,7 +99,11 @@ final class SampleMirrorMessages {
             new FeedEvent.Detail(21, NAMES.get(0), STATE));
     FileStatus copy = new FileStatus("", new FileId(22), false, 23, true, 1, 24, 25, OPTIONS);
     return List.of(
-        new MasterReply.FeedPage(List.of(opened, opened.with(new FeedEvent.Detail(0, null, null))), POSITION, false, null),
+        new MasterReply.FeedPage(
+            List.of(opened, opened.with(new FeedEvent.Detail(0, null, null))),
+            POSITION,
+            false,
+            null),
         new MasterReply.Mirrors(
             List.of(
                 new MirrorStatus(
@@ -106,6 +114,7 @@ final class SampleMirrorMessages {
                     26,
                     27,
                     28,
+                    31,
                     "problem"))),
         new MasterReply.Copies(List.of(new MirrorCopy(FILE, copy, 29, 30, true))),
         new MasterReply.Commits(NAMES, "job"));

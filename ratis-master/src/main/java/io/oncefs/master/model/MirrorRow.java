@@ -22,10 +22,22 @@ public record MirrorRow(
     Health health,
     @Nullable Pending pending) {
   /** The process and the session that may change the mirror. */
-  public record Lease(long holder, long session, Stamp renewed) {}
+  public record Lease(long holder, long session, boolean failback, Stamp renewed) {}
 
   /** What operators are told about the mirror. */
-  public record Health(long currentMillis, long skippedBytes, String problem) {}
+  public record Health(long currentMillis, long skippedBytes, long skippedEntries, String problem) {
+    public Health with(String newProblem) {
+      return new Health(currentMillis, skippedBytes, skippedEntries, newProblem);
+    }
+
+    public Health currentAt(long millis) {
+      return new Health(millis, skippedBytes, skippedEntries, "");
+    }
+
+    public Health skipping(long bytes, long entries) {
+      return new Health(currentMillis, skippedBytes + bytes, skippedEntries + entries, problem);
+    }
+  }
 
   /** A transaction of the mirror, with what its commit records. */
   public record Pending(long transaction, MirrorStep.Begin begin) {}

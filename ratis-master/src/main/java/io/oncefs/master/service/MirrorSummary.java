@@ -14,7 +14,12 @@ import java.util.List;
  *     the time since the last heartbeat counts.
  */
 public record MirrorSummary(
-    long count, long copying, long failing, long lagMillis, long skippedBytes) {
+    long count,
+    long copying,
+    long failing,
+    long lagMillis,
+    long skippedBytes,
+    long skippedEntries) {
   static MirrorSummary of(RowSource rows, long wallMillis) {
     MirrorIndex index = new MirrorIndex(rows);
     List<MirrorStatus> all =
@@ -36,7 +41,8 @@ public record MirrorSummary(
                             - (isCopying(each) ? each.heartbeatMillis() : each.currentMillis())))
             .max()
             .orElse(0),
-        all.stream().mapToLong(MirrorStatus::skippedBytes).sum());
+        all.stream().mapToLong(MirrorStatus::skippedBytes).sum(),
+        all.stream().mapToLong(MirrorStatus::skippedEntries).sum());
   }
 
   private static boolean isCopying(MirrorStatus mirror) {

@@ -69,6 +69,7 @@ final class StatusGauges {
     gauge(metrics, status, "mirrors-failing", each -> each.mirrors().failing());
     gauge(metrics, status, "mirror-lag-seconds", each -> each.mirrors().lagMillis() / 1_000);
     gauge(metrics, status, "mirror-skipped-bytes", each -> each.mirrors().skippedBytes());
+    gauge(metrics, status, "mirror-skipped-entries", each -> each.mirrors().skippedEntries());
     gauge(metrics, status, "trashed", each -> each.counts().trashed());
     gauge(metrics, status, "copies-arriving", each -> each.counts().arrivingCopies());
     gauge(metrics, status, "deleted-trees", each -> each.counts().deletedTrees());

@@ -47,6 +47,13 @@ public final class FeedReader {
     }
   }
 
+  /** Returns an independent reader in the same state. Unlike a cursor, it continues a listing. */
+  public FeedReader copy() {
+    FeedReader copy = new FeedReader(path, new FeedCursor(position, false), pageSize, detailed);
+    copy.unlisted.putAll(unlisted);
+    return copy;
+  }
+
   /** Returns the cursor after everything that {@link #accept} has returned. */
   public FeedCursor cursor() {
     return new FeedCursor(position, !unlisted.isEmpty());

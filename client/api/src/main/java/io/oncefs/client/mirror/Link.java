@@ -118,9 +118,14 @@ final class Link {
     for (long bytes = 0; count < steps.size() && bytes < CHANGE_BYTES; count++) {
       bytes += bytesOf(steps.get(count));
     }
-    // The progress after a step must be in the same log entry.
+    // A step shares its log entry with its progress, and a removal with the file's replacement.
+    if (count < steps.size() && steps.get(count) instanceof MirrorStep.Progress) {
+      count++;
+    }
     int end =
-        count < steps.size() && steps.get(count) instanceof MirrorStep.Progress ? count + 1 : count;
+        count >= 2 && steps.get(count - 2) instanceof MirrorStep.RemoveFile
+            ? Math.min(steps.size(), count + 2)
+            : count;
     return end == 0
         ? done()
         : change(List.copyOf(steps.subList(0, end)), MasterReply.Status.class)

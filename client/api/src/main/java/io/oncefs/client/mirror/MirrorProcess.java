@@ -2,6 +2,7 @@ package io.oncefs.client.mirror;
 
 import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.FeedReader;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.MasterReply;
@@ -11,6 +12,7 @@ import io.oncefs.runtime.Host;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a mirror running: it starts a new {@link MirrorSession} after every failure that may pass.
@@ -30,6 +32,7 @@ public final class MirrorProcess implements AutoCloseable {
   private final long holder;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private String lastMessage = "";
+  private @Nullable FeedReader applied;
 
   /**
    * @param log receives a line whenever the state changes, on the mirror's loop
@@ -65,24 +68,26 @@ public final class MirrorProcess implements AutoCloseable {
 
   private void attach() {
     Link link = newLink();
-    MirrorSession session = new MirrorSession(link, holder);
+    MirrorSession session = new MirrorSession(link, holder, applied, this::onProgress);
     whenFailed(
         session
             .attach()
             .thenAccept(
                 status -> {
-                  say("mirroring " + settings.source() + " to " + settings.target());
                   whenFailed(
                       session.follow(status),
                       failure -> {
                         link.abandon(failure);
-                        if (session.hasProgressed()) {
-                          backoff.reset();
-                        }
+                        applied = session.applied();
                         onFailure(failure, true);
                       });
                 }),
         failure -> onFailure(failure, failure.isTransient()));
+  }
+
+  private void onProgress() {
+    backoff.reset();
+    say("mirroring " + settings.source() + " to " + settings.target());
   }
 
   private void whenFailed(CompletableFuture<?> work, Consumer<Failure> handler) {

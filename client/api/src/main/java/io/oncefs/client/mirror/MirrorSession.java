@@ -31,18 +31,30 @@ final class MirrorSession {
   private final long holder;
   private final ActiveFiles active;
   private boolean stagingCleared;
-  private boolean progressed;
+  private final Runnable onProgress;
 
-  MirrorSession(Link link, long holder) {
+  /** The reader as it was after the last page that was applied completely. */
+  private @Nullable FeedReader applied;
+
+  /**
+   * @param applied what {@link #applied} returned for the previous session
+   * @param onProgress runs after each page of the feed
+   */
+  MirrorSession(Link link, long holder, @Nullable FeedReader applied, Runnable onProgress) {
+    this.applied = applied;
+    this.onProgress = onProgress;
     this.link = link;
     this.settings = link.settings;
     this.holder = holder;
     this.active = new ActiveFiles(link);
   }
 
-  /** Returns whether it has applied a page of the feed. */
-  boolean hasProgressed() {
-    return progressed;
+  /**
+   * Returns the reader with which the next session can continue a listing, or null if there is
+   * none.
+   */
+  @Nullable FeedReader applied() {
+    return applied;
   }
 
   /** Attaches to the mirror, which is created if necessary, and returns its status. */
@@ -52,7 +64,7 @@ final class MirrorSession {
         .thenCompose(
             start ->
                 link.step(
-                    new MirrorStep.Attach(holder, settings.source(), start),
+                    new MirrorStep.Attach(holder, settings.source(), start, settings.failback()),
                     MasterReply.Status.class))
         .thenCompose(attached -> status())
         .thenCompose(
@@ -70,8 +82,9 @@ final class MirrorSession {
 
   private CompletableFuture<FeedPosition> prepareSource() {
     return refuseLoop()
+        .thenCompose(distinct -> refuseOtherContent())
         .thenCompose(
-            distinct ->
+            empty ->
                 link.atSource(
                     cluster ->
                         cluster.change(
@@ -107,6 +120,30 @@ final class MirrorSession {
                                 : Link.done()));
   }
 
+  /**
+   * The target checks this again. Doing it first keeps a refused mirror from leaving a feed on the
+   * source.
+   */
+  private CompletableFuture<Void> refuseOtherContent() {
+    return link.askTarget(
+            new MasterRequest.ListDirectory(settings.target(), "", 1), MasterReply.Page.class)
+        .handle((page, thrown) -> thrown == null && !page.entries().isEmpty())
+        .thenCompose(
+            hasContent ->
+                hasContent ? status().thenApply(Optional::isEmpty) : completedFuture(false))
+        .thenCompose(
+            refused ->
+                refused
+                    ? OperationFailed.future(
+                        Failure.of(
+                            Failure.Kind.DIRECTORY_NOT_EMPTY,
+                            "target: "
+                                + settings.target()
+                                + " is not empty; a new mirror needs a directory that is missing or"
+                                + " empty"))
+                    : Link.done());
+  }
+
   private static boolean isWithin(String path, String directory) {
     return directory.equals("/") || (path + "/").startsWith(directory + "/");
   }
@@ -130,12 +167,11 @@ final class MirrorSession {
 
   /** Follows the source. The future never succeeds. */
   CompletableFuture<?> follow(MirrorStatus status) {
+    FeedCursor cursor = new FeedCursor(status.progress().position(), status.progress().listing());
     FeedReader feed =
-        new FeedReader(
-            settings.source(),
-            new FeedCursor(status.progress().position(), status.progress().listing()),
-            settings.pageSize(),
-            true);
+        applied != null && applied.cursor().equals(cursor)
+            ? applied.copy()
+            : new FeedReader(settings.source(), cursor, settings.pageSize(), true);
     return CompletableFuture.anyOf(
         link.repeat(
             () ->
@@ -178,21 +214,22 @@ final class MirrorSession {
         .thenCompose(
             page -> {
               List<Delivery> events = feed.accept(page);
-              CompletableFuture<Void> applied =
+              CompletableFuture<Void> changes =
                   events.isEmpty() && !feed.cursor().equals(before)
                       ? link.apply(List.of(NamespaceReplay.progress(feed.cursor())))
                       : apply(events);
-              return applied.thenRun(
+              return changes.thenRun(
                   () -> {
+                    applied = feed.copy();
                     if (!page.more()) {
                       active.onFeedApplied(began);
                     }
                   });
             })
-        .thenCompose(applied -> active.pollDue())
+        .thenCompose(done -> active.pollDue())
         .thenCompose(
             polled -> {
-              progressed = true;
+              onProgress.run();
               return feed.isCaughtUp() ? onCaughtUp(began) : Link.done();
             });
   }

@@ -8,10 +8,12 @@ import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FeedEvent.Kind;
 import io.oncefs.protocol.MirrorStep;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +36,20 @@ final class NamespaceReplay {
    * needs a new copy.
    */
   static int groupSize(List<Delivery> events) {
-    boolean removal = false;
+    Set<FileId> removed = new HashSet<>();
+    boolean treeRemoved = false;
     for (int i = 0; i < events.size(); i++) {
-      Kind kind = events.get(i).event().kind();
-      if (kind == Kind.COMMIT || (removal && (kind == Kind.MOVE_IN || kind == Kind.EXISTING))) {
+      FeedEvent event = events.get(i).event();
+      boolean enters = event.kind() == Kind.MOVE_IN || event.kind() == Kind.EXISTING;
+      if (event.kind() == Kind.COMMIT) {
         return i;
+      } else if (enters && (treeRemoved || removed.contains(event.subject().file()))) {
+        // The deletion of a replaced file stays with its replacement.
+        return i > 1 && events.get(i - 1).event().kind() == Kind.DELETE ? i - 1 : i;
+      } else if (isRemoval(event)) {
+        removed.add(event.subject().file());
+        treeRemoved |= event.subject().directory();
       }
-      removal |= isRemoval(events.get(i).event());
     }
     return events.size();
   }

@@ -82,6 +82,7 @@ final class MirrorCodec {
           .setHeartbeatMillis(each.heartbeatMillis())
           .setCurrentMillis(each.currentMillis())
           .setSkippedBytes(each.skippedBytes())
+          .setSkippedEntries(each.skippedEntries())
           .setProblem(each.problem());
     }
     return to.build();
@@ -102,6 +103,7 @@ final class MirrorCodec {
         from.getHeartbeatMillis(),
         from.getCurrentMillis(),
         from.getSkippedBytes(),
+        from.getSkippedEntries(),
         from.getProblem());
   }
 

@@ -43,7 +43,8 @@ public final class MirrorStepCodec {
       to.getAttachBuilder()
           .setHolder(attach.holder())
           .setSource(attach.source())
-          .setStart(FeedCodec.write(attach.start()));
+          .setStart(FeedCodec.write(attach.start()))
+          .setFailback(attach.failback());
     } else if (step instanceof MirrorStep.Heartbeat heartbeat) {
       to.setHeartbeatLagMillis(heartbeat.lagMillis());
     } else if (step instanceof MirrorStep.Report report) {
@@ -108,7 +109,8 @@ public final class MirrorStepCodec {
           new MirrorStep.Attach(
               from.getAttach().getHolder(),
               FieldChecks.path(from.getAttach().getSource()),
-              FeedCodec.read(from.getAttach().getStart()));
+              FeedCodec.read(from.getAttach().getStart()),
+              from.getAttach().getFailback());
       case HEARTBEAT_LAG_MILLIS -> new MirrorStep.Heartbeat(from.getHeartbeatLagMillis());
       case REPORT ->
           new MirrorStep.Report(

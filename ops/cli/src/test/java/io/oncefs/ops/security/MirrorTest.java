@@ -17,12 +17,14 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.Mirror;
 import io.oncefs.client.MirrorInfo;
+import io.oncefs.client.MirrorOptions;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.client.Transaction;
+import io.oncefs.common.Limits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -42,7 +44,7 @@ class MirrorTest {
   private final OnceFs west = WEST.admin;
 
   private Mirror mirror(String path) throws IOException {
-    return west.mirrorFrom(east, path, path, 0);
+    return west.mirrorFrom(east, path, path, MirrorOptions.DEFAULT);
   }
 
   private MirrorInfo status(String path) throws IOException {
@@ -132,6 +134,40 @@ class MirrorTest {
     commit(after, 2, "y ", "/logs/a", "/logs/c");
     append(after, "/logs/a", 6, "three ");
     assertEquals("one x two y three ", read(after, "/logs/a"));
+
+    commit(before, 3, "lost ", "/logs/a");
+    east.rename("/logs", "/logs.old");
+    Mirror unmarked = east.mirrorFrom(west, "/logs", "/logs", MirrorOptions.DEFAULT);
+    try (unmarked) {
+      eventually(
+          () -> east.mirrors().stream().anyMatch(each -> each.problem().contains("--failback")));
+    }
+    try (Mirror back = east.mirrorFrom(west, "/logs", "/logs", new MirrorOptions(0, true))) {
+      eventually(
+          () -> {
+            east.promoteMirror("/logs", false);
+            return true;
+          });
+      back.awaitPromotion();
+    }
+    commit(before, 3, "again", "/logs/a");
+    assertEquals("one x two y three again", read(before, "/logs/a"));
+  }
+
+  @Test
+  void leavesOutAPathThatIsTooDeepForTheTarget() throws IOException {
+    east.mkdirs("/deep" + "/d".repeat(Limits.PATH_DEPTH_MAX - 1));
+    east.create("/deep/file");
+    east.create("/outside");
+    append(east, "/outside", 1, "new");
+    Mirror mirror = west.mirrorFrom(east, "/deep", "/dr/deep", MirrorOptions.DEFAULT);
+    try (mirror) {
+      awaitCaughtUp("/dr/deep");
+      east.replace("/outside", "/deep/file");
+      eventually(() -> read(west, "/dr/deep/file").equals("new"));
+    }
+    assertEquals(1, status("/dr/deep").skippedEntries());
+    assertThrows(ReadOnly.class, () -> west.rename("/dr", "/elsewhere"));
   }
 
   @Test
@@ -159,11 +195,14 @@ class MirrorTest {
     assertThrows(DirectoryNotEmpty.class, mirror("/full")::awaitPromotion);
     assertThrows(NotFound.class, mirror("/missing")::awaitPromotion);
     assertThrows(
-        InvalidArgument.class, east.mirrorFrom(east, "/full", "/full/inside", 0)::awaitPromotion);
+        InvalidArgument.class,
+        east.mirrorFrom(east, "/full", "/full/inside", MirrorOptions.DEFAULT)::awaitPromotion);
     assertThrows(
         PermissionDenied.class,
-        west.mirrorFrom(EAST.user("bob"), "/full", "/stolen", 0)::awaitPromotion);
+        west.mirrorFrom(EAST.user("bob"), "/full", "/stolen", MirrorOptions.DEFAULT)
+            ::awaitPromotion);
     assertThrows(NotFound.class, () -> west.promoteMirror("/full", true));
+    assertTrue(east.feeds().stream().noneMatch(each -> each.path().equals("/full")));
     assertFalse(west.exists("/missing") || west.exists("/stolen"));
   }
 
@@ -171,7 +210,7 @@ class MirrorTest {
   void aSlowFirstCopyIsPromotedOnlyByForce() throws IOException {
     east.create("/slow/large");
     append(east, "/slow/large", 1, "x".repeat(100_000));
-    try (Mirror mirror = west.mirrorFrom(east, "/slow", "/slow", 1)) {
+    try (Mirror mirror = west.mirrorFrom(east, "/slow", "/slow", new MirrorOptions(1, false))) {
       eventually(() -> !west.list("/slow").isEmpty());
       assertThrows(PreconditionFailed.class, () -> west.promoteMirror("/slow", false));
       west.promoteMirror("/slow", true);

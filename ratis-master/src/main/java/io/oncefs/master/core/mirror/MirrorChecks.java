@@ -24,23 +24,26 @@ public final class MirrorChecks {
 
   public static @Nullable String problemWith(MirrorChange change) {
     String problem = FilePath.problemWith(change.path());
-    problem = problem != null ? problem : problemWith(change.path(), LONGEST_STAGED);
+    problem =
+        problem != null
+            ? problem
+            : FilePath.problemWith(MirroredTree.absolute(change.path(), LONGEST_STAGED));
     for (MirrorStep each : change.steps()) {
-      problem = problem != null ? problem : problemWith(change.path(), each);
+      problem = problem != null ? problem : problemWith(each);
     }
     return problem;
   }
 
-  private static @Nullable String problemWith(String root, MirrorStep step) {
+  private static @Nullable String problemWith(MirrorStep step) {
     if (step instanceof MirrorStep.PlaceFile place) {
-      return problemWith(root, place.path(), place.state());
+      return problemWith(place.path(), place.state());
     } else if (step instanceof MirrorStep.PlaceDirectory place) {
-      String problem = problemWith(root, place.from());
-      return problem != null ? problem : problemWith(root, place.path(), place.state());
+      String problem = problemWith(place.from());
+      return problem != null ? problem : problemWith(place.path(), place.state());
     } else if (step instanceof MirrorStep.RemoveDirectory remove) {
       return remove.path().isEmpty()
           ? "a mirror cannot remove its own directory"
-          : problemWith(root, remove.path());
+          : problemWith(remove.path());
     } else if (step instanceof MirrorStep.Begin begin) {
       return problemWith(begin.names());
     } else if (step instanceof MirrorStep.SetNames set) {
@@ -51,14 +54,12 @@ public final class MirrorChecks {
         : null;
   }
 
-  private static @Nullable String problemWith(String root, String path, EntryState state) {
-    return state.permission().mode() < 0 ? "a mode must not be negative" : problemWith(root, path);
+  private static @Nullable String problemWith(String path, EntryState state) {
+    return state.permission().mode() < 0 ? "a mode must not be negative" : problemWith(path);
   }
 
-  private static @Nullable String problemWith(String root, String path) {
-    return path.isEmpty() || path.startsWith("/")
-        ? FilePath.problemWith(MirroredTree.absolute(root, path))
-        : "a path in a mirror must begin with '/'";
+  private static @Nullable String problemWith(String path) {
+    return path.isEmpty() ? null : FilePath.problemWith(path);
   }
 
   private static @Nullable String problemWith(List<NamedCommit> names) {

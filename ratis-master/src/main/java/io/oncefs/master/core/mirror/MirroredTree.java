@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * ordinary changes, so quotas, snapshots and feeds on the target work as usual.
  */
 final class MirroredTree {
-  /** Hides a directory until its own permission is known. */
+  /** Hides an entry until its own permission is known. */
   private static final Permission PRIVATE = new Permission("", "", 0b111_000_000);
 
   private final OperationContext context;
@@ -55,6 +55,7 @@ final class MirroredTree {
   private final long mirror;
   private final String staging;
   private final Stamp now;
+  private int skippedEntries;
 
   MirroredTree(OperationContext context, MirrorChange change, MirrorRow row, Stamp now) {
     this.context = context;
@@ -117,12 +118,25 @@ final class MirroredTree {
       if (copy != null) {
         remove(pathOf(copy));
       }
-    } else {
-      remove(
-          step instanceof MirrorStep.RemoveDirectory remove
-              ? absolute(root, remove.path())
-              : staging);
+    } else if (step instanceof MirrorStep.ClearStaging) {
+      remove(staging);
+    } else if (step instanceof MirrorStep.RemoveDirectory remove
+        && fits(absolute(root, remove.path()))) {
+      remove(absolute(root, remove.path()));
     }
+  }
+
+  /** Returns how many entries the steps have left out. */
+  int skippedEntries() {
+    return skippedEntries;
+  }
+
+  /**
+   * The source's users choose the paths, so one that the target cannot have must not stop the
+   * mirror.
+   */
+  private boolean fits(String path) {
+    return FilePath.problemWith(path) == null && !(path + "/").startsWith(staging + "/");
   }
 
   private void activate(MirrorStep.Activate step) throws StepRefused {
@@ -135,6 +149,7 @@ final class MirroredTree {
       makeParents(path);
       run(new MasterRequest.CreateFile(request, path, options, false, true));
       FileId created = existing(path).id();
+      namespace.set(NamespaceTables.PERMISSIONS, created, PRIVATE);
       tables.table(MirrorTables.COPIES).put(created, new CopyRow(mirror, step.source(), 0, 0));
       tables.table(MirrorTables.BY_SOURCE).put(key(step.source()), created);
     }
@@ -183,6 +198,11 @@ final class MirroredTree {
     if (copy != null) {
       String from = pathOf(copy);
       String to = absolute(root, step.path());
+      if (!fits(to)) {
+        skippedEntries++;
+        remove(from);
+        return;
+      }
       setState(from, step.state());
       if (!from.equals(to)) {
         makeParents(to);
@@ -194,9 +214,20 @@ final class MirroredTree {
   private void placeDirectory(MirrorStep.PlaceDirectory step) throws StepRefused {
     String from = absolute(root, step.from());
     String to = absolute(root, step.path());
+    FileRow moving = step.from().isEmpty() || !fits(from) ? null : find(from);
+    if (!fits(to)
+        || (moving != null
+            && namespace.pathLimits().refusal(moving, new FilePath(from), new FilePath(to))
+                != null)) {
+      skippedEntries++;
+      if (moving != null) {
+        remove(from);
+      }
+      return;
+    }
     makeParents(to);
     run(
-        !step.from().isEmpty() && find(from) != null
+        moving != null
             ? new MasterRequest.Rename(request, from, to, false)
             : new MasterRequest.MakeDirectory(request, to, true));
     setState(to, step.state());

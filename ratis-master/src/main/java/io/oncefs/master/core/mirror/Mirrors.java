@@ -23,7 +23,9 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.MirrorStatus.Phase;
 import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.NamedCommit;
 import io.oncefs.protocol.TransactionChange;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -107,39 +109,41 @@ public final class Mirrors {
     MirrorRow row = step.needsSession() ? ofSession(change) : running(change);
     Health health = row.health();
     if (step instanceof MirrorStep.Report report) {
-      store(
-          change,
-          row.with(new Health(health.currentMillis(), health.skippedBytes(), report.problem())));
+      store(change, row.with(health.with(report.problem())));
     } else if (step instanceof MirrorStep.Heartbeat heartbeat) {
       boolean known = heartbeat.lagMillis() >= 0;
-      long current = known ? now.wallMillis() - heartbeat.lagMillis() : health.currentMillis();
+
       store(
           change,
           row.with(known ? Phase.FOLLOWING : row.phase())
-              .with(new Lease(row.lease().holder(), change.session(), now))
-              .with(new Health(current, health.skippedBytes(), known ? "" : health.problem())));
+              .with(new Lease(row.lease().holder(), change.session(), row.lease().failback(), now))
+              .with(known ? health.currentAt(now.wallMillis() - heartbeat.lagMillis()) : health));
     } else if (step instanceof MirrorStep.Progress progress) {
-      store(
-          change,
-          row.with(progress).with(new Health(health.currentMillis(), health.skippedBytes(), "")));
+      store(change, row.with(progress).with(health.with("")));
     } else if (step instanceof MirrorStep.SetNames set) {
-      transactions.setLastCommits(set.names(), row.id(), now);
+      checkNames(row, set.names());
+      transactions.setLastCommits(
+          set.names(), new MirrorIndex.Enclosing(directory(change).id(), row), now);
     } else {
-      new MirroredTree(context, change, row, now).apply(step);
-      if (step instanceof MirrorStep.Trim trim) {
-        store(
-            change,
-            row.with(
-                new Health(
-                    health.currentMillis(),
-                    health.skippedBytes() + trim.skippedBytes(),
-                    health.problem())));
+      MirroredTree tree = new MirroredTree(context, change, row, now);
+      tree.apply(step);
+      long bytes = step instanceof MirrorStep.Trim trim ? trim.skippedBytes() : 0;
+      if (bytes > 0 || tree.skippedEntries() > 0) {
+        store(change, row.with(health.skipping(bytes, tree.skippedEntries())));
       }
     }
   }
 
+  private void checkNames(MirrorRow row, List<NamedCommit> names) throws StepRefused {
+    Result.Refused refusal =
+        row.lease().failback() ? null : transactions.refusalToLower(names, row.id());
+    if (refusal != null) {
+      throw new StepRefused(refusal);
+    }
+  }
+
   private void attach(MirrorChange change, MirrorStep.Attach step, Stamp now) throws StepRefused {
-    Lease lease = new Lease(step.holder(), change.session(), now);
+    Lease lease = new Lease(step.holder(), change.session(), step.failback(), now);
     if (index.at(change.path()) == null) {
       create(change, step, lease, now);
       return;
@@ -153,7 +157,12 @@ public final class Mirrors {
         && now.clusterTimeMillis() - row.lease().renewed().clusterTimeMillis() < LEASE_MILLIS) {
       throw anotherProcess(change);
     }
-    store(change, abortPending(change, row, now).with(lease));
+    // A holder that only keeps attaching again must not keep another process waiting.
+    Stamp renewed = row.lease().holder() == step.holder() ? row.lease().renewed() : now;
+    store(
+        change,
+        abortPending(change, row, now)
+            .with(new Lease(step.holder(), change.session(), step.failback(), renewed)));
   }
 
   private void create(MirrorChange change, MirrorStep.Attach step, Lease lease, Stamp now)
@@ -162,9 +171,7 @@ public final class Mirrors {
       throw new StepRefused(
           new Result.Refused(
               Code.LIMIT,
-              "a cluster has at most "
-                  + Limits.MIRRORS_MAX
-                  + " mirrors, including those in the trash",
+              "a cluster has at most " + Limits.MIRRORS_MAX + " mirrors",
               Limits.MIRRORS_MAX));
     }
     MasterRequest.Change make =
@@ -186,11 +193,12 @@ public final class Mirrors {
             Phase.COPYING,
             new MirrorStep.Progress(step.start(), true),
             lease,
-            new Health(now.wallMillis(), 0, ""),
+            new Health(now.wallMillis(), 0, 0, ""),
             null));
   }
 
   private Result begin(MirrorChange change, MirrorStep.Begin step, Stamp now) throws StepRefused {
+    checkNames(ofSession(change), step.names());
     MirrorRow row = abortPending(change, ofSession(change), now);
     Result result =
         transactions.apply(
@@ -222,10 +230,13 @@ public final class Mirrors {
     MirrorRow row = existing(change);
     if (row.phase() == Phase.PROMOTED) {
       return status(change);
-    } else if (row.phase() == Phase.COPYING && !force) {
+    } else if (!force
+        && (row.phase() == Phase.COPYING || (row.isRunning() && row.progress().listing()))) {
       throw new StepRefused(
           Code.PRECONDITION_FAILED,
-          "the first copy into "
+          (row.phase() == Phase.COPYING
+                  ? "the first copy into "
+                  : "the copy of a directory that was moved into ")
               + change.path()
               + " is incomplete, so files and parts of transactions are missing; --force promotes"
               + " it anyway");
@@ -241,10 +252,7 @@ public final class Mirrors {
       return blocked;
     }
     new MirroredTree(context, change, row, now).apply(new MirrorStep.ClearStaging());
-    store(
-        change,
-        row.with(Phase.PROMOTED)
-            .with(new Health(row.health().currentMillis(), row.health().skippedBytes(), "")));
+    store(change, row.with(Phase.PROMOTED).with(row.health().with("")));
     counters.add(Counter.MIRRORS, -1);
     return status(change);
   }

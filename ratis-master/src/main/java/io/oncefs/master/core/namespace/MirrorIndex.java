@@ -58,6 +58,21 @@ public final class MirrorIndex {
   }
 
   /**
+   * Returns the refusal to move or delete a directory above a mirror; null if there is none below
+   * it.
+   */
+  public @Nullable Refused refusalToRemove(PathWalk walk) {
+    for (MirrorStatus each :
+        walk.found() != null && walk.deepest().directory() ? all() : List.<MirrorStatus>of()) {
+      if (each.phase() != MirrorStatus.Phase.PROMOTED
+          && new FilePath(each.path()).isWithin(walk.path())) {
+        return readOnly(each.path());
+      }
+    }
+    return null;
+  }
+
+  /**
    * Returns the refusal to append to a file in a mirror, unless the transaction is the mirror's.
    */
   public @Nullable Refused refusalToCommit(FileId file, long transaction) {
@@ -86,10 +101,12 @@ public final class MirrorIndex {
   }
 
   private Refused readOnly(Enclosing mirror) {
+    return readOnly(String.valueOf(tree.pathOf(mirror.directory())));
+  }
+
+  private static Refused readOnly(String path) {
     return new Refused(
-        Code.READ_ONLY,
-        tree.pathOf(mirror.directory())
-            + " is a mirror, which is read-only until `oncefs mirror promote`");
+        Code.READ_ONLY, path + " is a mirror, which is read-only until `oncefs mirror promote`");
   }
 
   /** Returns the {@link io.oncefs.protocol.ChunkDescription#mirrorVersion} of a file's tail. */
@@ -168,6 +185,7 @@ public final class MirrorIndex {
         row.lease().renewed().wallMillis(),
         row.health().currentMillis(),
         row.health().skippedBytes(),
+        row.health().skippedEntries(),
         row.health().problem());
   }
 }

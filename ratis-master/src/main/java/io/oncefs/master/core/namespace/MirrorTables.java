@@ -43,6 +43,10 @@ public final class MirrorTables {
   public static final TableSpec<SourceKey, Present> ACTIVE =
       new TableSpec<>("mirror-copies-active", BY_SOURCE.keys(), Keys.PRESENT);
 
+  /** The directory of the mirror that last recorded a sequence of each transaction name. */
+  public static final TableSpec<String, FileId> NAMES =
+      new TableSpec<>("mirror-names", KeyCodecs.text(), NamespaceTables.FILE_VALUE);
+
   private MirrorTables() {}
 
   /** Identifies a source file in one mirror. */

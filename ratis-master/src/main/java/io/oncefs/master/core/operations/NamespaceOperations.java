@@ -218,11 +218,17 @@ public final class NamespaceOperations {
         || change instanceof SetQuota) {
       return null;
     }
-    return operation.modifiedPaths(change).stream()
-        .map(path -> mirrors.refusalToChange(context.walk(path).deepest()))
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
+    boolean removes =
+        change instanceof Rename || change instanceof Delete || change instanceof DeleteIf;
+    Refused above =
+        removes ? mirrors.refusalToRemove(context.walk(operation.paths(change).get(0))) : null;
+    return above != null
+        ? above
+        : operation.modifiedPaths(change).stream()
+            .map(path -> mirrors.refusalToChange(context.walk(path).deepest()))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
   }
 
   /** Applies a logged change without checking permissions. */

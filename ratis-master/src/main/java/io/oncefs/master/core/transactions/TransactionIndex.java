@@ -3,6 +3,7 @@ package io.oncefs.master.core.transactions;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorTables;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -63,18 +64,23 @@ public final class TransactionIndex {
     List<NamedCommit> commits =
         page.stream()
             .map(this::status)
-            .filter(
-                each ->
-                    each.parts().isEmpty()
-                        || each.parts().stream()
-                            .anyMatch(
-                                part ->
-                                    part.path().isEmpty()
-                                        || new FilePath(part.path()).isWithin(directory)))
+            .filter(each -> mayConcern(each, directory))
             .map(each -> new NamedCommit(each.name(), each.sequence()))
             .toList();
     return new MasterReply.Commits(
         commits, page.size() < Limits.PAGE_MAX ? "" : page.get(page.size() - 1).status().name());
+  }
+
+  private boolean mayConcern(TransactionStatus commit, FilePath directory) {
+    if (!commit.parts().isEmpty()) {
+      return commit.parts().stream()
+          .anyMatch(part -> part.path().isEmpty() || new FilePath(part.path()).isWithin(directory));
+    }
+    FileId mirror = rows.rows(MirrorTables.NAMES).get(commit.name());
+    String path = mirror == null ? null : new FileTree(rows).pathOf(mirror);
+    return mirror == null
+        || (path != null
+            && (new FilePath(path).isWithin(directory) || directory.isWithin(new FilePath(path))));
   }
 
   /** Returns the last committed sequence of a name, or 0 if there is none. */

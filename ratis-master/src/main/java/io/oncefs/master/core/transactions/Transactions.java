@@ -454,7 +454,7 @@ public final class Transactions {
         mirrors.hasMirrors() ? mirrors.enclosing(namespace.tree().existing(file)) : null;
     MirrorRow.Pending pending = mirror == null ? null : mirror.row().pending();
     if (mirror != null && pending != null && pending.transaction() == transaction) {
-      setLastCommits(pending.begin().names(), mirror.row().id(), now);
+      setLastCommits(pending.begin().names(), mirror, now);
       namespace.set(
           MirrorTables.MIRRORS,
           mirror.directory(),
@@ -464,15 +464,15 @@ public final class Transactions {
 
   /**
    * Records sequences that were committed on the source of a mirror, and fences the undecided
-   * transactions up to them.
-   *
-   * @param mirror the mirror's id. A commit from before the mirror is replaced even by a lower
-   *     sequence, because a failback discards it.
+   * transactions up to them. A commit from before the mirror is replaced even by a lower sequence,
+   * so the caller must have checked {@link #refusalToLower}.
    */
-  public void setLastCommits(List<NamedCommit> commits, long mirror, Stamp now) {
+  public void setLastCommits(List<NamedCommit> commits, MirrorIndex.Enclosing mirror, Stamp now) {
     for (NamedCommit each : commits) {
       TransactionRow last = index.lastCommit(each.name());
-      if (last == null || last.id() < mirror || last.status().sequence() < each.sequence()) {
+      if (last == null
+          || last.id() < mirror.row().id()
+          || last.status().sequence() < each.sequence()) {
         if (each.sequence() > index.lastSequence(each.name())) {
           index
               .named(each.name(), each.sequence() + 1)
@@ -489,8 +489,32 @@ public final class Transactions {
                 now.wallMillis(),
                 List.of());
         tables.putLastCommit(new TransactionRow(status, now.clusterTimeMillis(), 0));
+        namespace.tables().table(MirrorTables.NAMES).put(each.name(), mirror.directory());
       }
     }
+  }
+
+  /**
+   * Returns the refusal if a mirror would lower a sequence that was committed before it began;
+   * otherwise null.
+   */
+  public @Nullable Refused refusalToLower(List<NamedCommit> commits, long mirror) {
+    for (NamedCommit each : commits) {
+      TransactionRow last = index.lastCommit(each.name());
+      if (last != null && last.id() < mirror && last.status().sequence() > each.sequence()) {
+        return new Refused(
+            Code.INVALID,
+            "the transaction name "
+                + each.name()
+                + " is at sequence "
+                + last.status().sequence()
+                + " here, and at "
+                + each.sequence()
+                + " on the source; if the later commits here are to be discarded, run the mirror"
+                + " with --failback");
+      }
+    }
+    return null;
   }
 
   /** Aborts the transactions whose deadline has passed, and forgets old decisions. */

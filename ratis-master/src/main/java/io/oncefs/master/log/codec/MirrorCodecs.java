@@ -30,6 +30,8 @@ public final class MirrorCodecs {
             .setProgress(MirrorStepCodec.encode(row.progress()))
             .setHolder(row.lease().holder())
             .setSession(row.lease().session())
+            .setFailback(row.lease().failback())
+            .setSkippedEntries(row.health().skippedEntries())
             .setHeartbeatClusterTimeMillis(row.lease().renewed().clusterTimeMillis())
             .setHeartbeatWallMillis(row.lease().renewed().wallMillis())
             .setCurrentMillis(row.health().currentMillis())
@@ -52,8 +54,13 @@ public final class MirrorCodecs {
         new MirrorRow.Lease(
             from.getHolder(),
             from.getSession(),
+            from.getFailback(),
             new Stamp(from.getHeartbeatWallMillis(), from.getHeartbeatClusterTimeMillis())),
-        new MirrorRow.Health(from.getCurrentMillis(), from.getSkippedBytes(), from.getProblem()),
+        new MirrorRow.Health(
+            from.getCurrentMillis(),
+            from.getSkippedBytes(),
+            from.getSkippedEntries(),
+            from.getProblem()),
         from.getTransaction() == 0
             ? null
             : new MirrorRow.Pending(

@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.mirror;
 
 import io.oncefs.client.Mirror;
 import io.oncefs.client.MirrorInfo;
+import io.oncefs.client.MirrorOptions;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsBuilder;
 import io.oncefs.client.OnceFsException;
@@ -59,6 +60,12 @@ public final class MirrorCommand {
               converter = Quantities.Bytes.class,
               description = "The most bytes to copy per second, such as 50M. Default: no limit.")
           long bytesPerSecond,
+      @Option(
+              names = "--failback",
+              description =
+                  "The target was the source before: take its transaction names back to the"
+                      + " source's sequences.")
+          boolean failback,
       @Parameters(
               index = "0",
               paramLabel = "SOURCE",
@@ -77,7 +84,11 @@ public final class MirrorCommand {
     try (OnceFs targetFs = cluster.connect();
         OnceFs sourceFs = connect(from, fromTls);
         Mirror mirror =
-            targetFs.mirrorFrom(sourceFs, ClusterPath.normalize(source), target, bytesPerSecond)) {
+            targetFs.mirrorFrom(
+                sourceFs,
+                ClusterPath.normalize(source),
+                target,
+                new MirrorOptions(bytesPerSecond, failback))) {
       mirror.awaitPromotion();
     }
     LoggerFactory.getLogger(Mirror.class).info("{} was promoted, so this mirror has ended", target);
@@ -100,7 +111,16 @@ public final class MirrorCommand {
           "Lists the mirrors into this cluster, with their lag. It does not contact their sources.")
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, OnceFsException {
-    Grid grid = Grid.of("path", "source", "state", "lagMs", "silentMs", "skippedBytes", "problem");
+    Grid grid =
+        Grid.of(
+            "path",
+            "source",
+            "state",
+            "lagMs",
+            "silentMs",
+            "skippedBytes",
+            "skippedEntries",
+            "problem");
     try (OnceFs fs = cluster.connect()) {
       for (MirrorInfo each : fs.mirrors()) {
         boolean ended = each.state() == MirrorInfo.State.PROMOTED;
@@ -111,6 +131,7 @@ public final class MirrorCommand {
             ended ? null : millisSince(each.currentAsOf()),
             ended ? null : millisSince(each.lastHeartbeat()),
             each.skippedBytes(),
+            each.skippedEntries(),
             each.problem());
       }
     }
@@ -131,7 +152,9 @@ public final class MirrorCommand {
   int promote(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Option(names = "--force", description = "Promote it even if its first copy is incomplete.")
+      @Option(
+              names = "--force",
+              description = "Promote it even if a directory has not been copied completely.")
           boolean force,
       @Parameters(
               index = "0",
@@ -143,7 +166,9 @@ public final class MirrorCommand {
     try (OnceFs fs = cluster.connect()) {
       fs.promoteMirror(path, force);
       for (MirrorInfo each : fs.mirrors()) {
-        if (each.path().equals(path) && !force) {
+        if (each.path().equals(path)
+            && !force
+            && each.skippedBytes() + each.skippedEntries() == 0) {
           options.say(
               "promoted; it has everything that "
                   + each.source()

@@ -56,7 +56,7 @@ class MirrorFailoverTest {
       broker.createTopic("orders", 1);
       produce(producer);
       Process shipper = startWriters(east, worker);
-      Process mirror = startMirror(east, west);
+      Process mirror = startMirror(east, west, false);
       awaitEverything(west);
 
       // The mirror misses the next stage, which the writers must therefore send again.
@@ -75,7 +75,7 @@ class MirrorFailoverTest {
 
       east.restartKilled();
       east.oncefs("mv", "/kafka", "/kafka.old");
-      mirror = startMirror(west, east);
+      mirror = startMirror(west, east, true);
       produce(producer);
       awaitEverything(east);
       stopWriters(shipper, worker);
@@ -139,11 +139,13 @@ class MirrorFailoverTest {
     worker.delete("orders");
   }
 
-  private Process startMirror(LiveCluster source, LiveCluster target) throws IOException {
+  private Process startMirror(LiveCluster source, LiveCluster target, boolean failback)
+      throws IOException {
     return start(
         target.command(
             "mirror",
             "run",
+            "--failback=" + failback,
             "--from",
             source.masters(),
             "--from-tls",

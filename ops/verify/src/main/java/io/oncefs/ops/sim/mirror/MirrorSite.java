@@ -58,6 +58,7 @@ public final class MirrorSite {
             sourceRoot,
             ROOT,
             random.nextInt(4) == 0 ? 500_000 : 0,
+            false,
             1 + random.nextInt(random.nextBoolean() ? 4 : 40),
             (2 + random.nextInt(20)) * SECOND);
     this.processes =

@@ -93,27 +93,10 @@ public final class Simulation implements ActorWorkload.Run {
       }
       cluster.start();
       setUp();
-      if (plan.workload().isMirrored()) {
-        SimCluster second =
-            new SimCluster(
-                cluster.scheduler,
-                2,
-                SimulationPlan.MASTERS,
-                plan.servers(seed),
-                plan.allFaults(),
-                faults);
-        Nemesis secondNemesis = new Nemesis(second, plan.allFaults(), plan.faultGapNanos(seed));
-        mirror =
-            new MirrorSite(
-                cluster,
-                plan.workload().isBank() ? "/bank" : "/",
-                second,
-                secondNemesis,
-                this,
-                faults);
-        mirror.start();
-      }
       nemesis.begin();
+      if (mirror != null) {
+        mirror.begin();
+      }
       stepWhile(
           () -> operationsLeft > 0 || (actors != null && !actors.isOver()),
           WAIT_NANOS_MAX * 4,
@@ -238,6 +221,27 @@ public final class Simulation implements ActorWorkload.Run {
     if (actors != null) {
       actors.setUp(first);
     }
+    if (plan.workload().isMirrored()) {
+      SimCluster second =
+          new SimCluster(
+              cluster.scheduler,
+              2,
+              SimulationPlan.MASTERS,
+              plan.servers(seed),
+              plan.allFaults(),
+              faults);
+      Nemesis secondNemesis = new Nemesis(second, plan.allFaults(), plan.faultGapNanos(seed));
+      mirror =
+          new MirrorSite(
+              cluster,
+              plan.workload().isBank() ? "/bank" : "/",
+              second,
+              secondNemesis,
+              this,
+              faults);
+      mirror.start();
+    }
+
     if (plan.workload().isBank()) {
       // The bank has its own ordinary writers and readers.
       operationsLeft = 0;

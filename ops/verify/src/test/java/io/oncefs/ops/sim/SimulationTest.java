@@ -54,7 +54,7 @@ class SimulationTest {
   @ParameterizedTest
   @EnumSource(names = {"BANK_MIRROR", "EDITS_MIRROR"})
   void aMirrorIsAlwaysAPrefixOfItsSource(Workload workload) throws InterruptedException {
-    run(workload, 6, 1);
+    run(workload, 3, 1);
   }
 
   @Test

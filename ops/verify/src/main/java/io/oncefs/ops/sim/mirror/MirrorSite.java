@@ -38,6 +38,7 @@ public final class MirrorSite {
   private final MirrorOracle oracle;
   private final List<SimMirror> processes;
   private final SimClient operator;
+  private final SteadyWriter steady;
   private final boolean promotesEarly;
   private boolean promoting;
 
@@ -66,14 +67,28 @@ public final class MirrorSite {
             new SimMirror(source, target, settings, run, faults),
             new SimMirror(source, target, settings, run, faults));
     this.promotesEarly = random.nextBoolean();
+    this.steady = new SteadyWriter(source, (sourceRoot.equals("/") ? "" : sourceRoot) + "/steady");
     this.operator = target.addClient(() -> {});
   }
 
-  /** Starts the cluster, its faults and the mirror. */
+  /**
+   * Starts the cluster and the mirror. In most runs, it waits for the first copy; in the others,
+   * that runs under load.
+   */
   public void start() {
     target.start();
     operator.start();
     processes.forEach(each -> each.start(random.nextLong(2 * SECOND)));
+    if (random.nextInt(3) > 0) {
+      await(
+          "to follow",
+          () -> oracle.phase() == Phase.FOLLOWING ? List.of() : List.of("it is " + oracle.phase()));
+    }
+  }
+
+  /** Starts the faults, and the writers on both sides. */
+  public void begin() {
+    steady.start();
     if (promotesEarly) {
       target.scheduler.after(random.nextLong(6 * SECOND), () -> promoting = true);
     }
@@ -91,7 +106,12 @@ public final class MirrorSite {
     if (promoting) {
       var unused =
           session.change(
-              id -> new MirrorChange(id, ROOT, 0, List.of(new MirrorStep.Promote(false))),
+              id ->
+                  new MirrorChange(
+                      id,
+                      ROOT,
+                      0,
+                      List.of(new MirrorStep.Promote(oracle.phase() == Phase.FOLLOWING))),
               MasterReply.Status.class);
     } else if (!copies.isEmpty()) {
       FileId file = copies.get(random.nextInt(copies.size())).row().id();
@@ -124,6 +144,7 @@ public final class MirrorSite {
   /** Completes the promotion after the last fault, and checks the result. */
   public void finish() {
     if (!promotesEarly) {
+      steady.stop();
       await(
           "to equal its source",
           () ->
@@ -139,6 +160,7 @@ public final class MirrorSite {
                     && processes.stream().allMatch(each -> each.state().isEmpty())
                 ? List.of()
                 : List.of("it is " + oracle.phase()));
+    steady.stop();
     oracle.checkBytes();
     oracle.copies.values().forEach(new ResumedWriters(oracle, operator.session(), run)::check);
     target.masters.forEach(each -> each.brokenInvariants().forEach(run::anomaly));

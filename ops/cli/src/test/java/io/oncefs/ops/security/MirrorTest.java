@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -171,6 +172,7 @@ class MirrorTest {
   }
 
   @Test
+  @Tag("full")
   void reportsTheBytesThatTheSourceDroppedFirst() throws IOException {
     east.create("/gap/log");
     append(east, "/gap/log", 1, "12");

@@ -47,7 +47,7 @@ final class ReplayedTree {
           entries.put(event.path(), known);
         }
       }
-      case TRUNCATE, CONCAT, COMMIT, PROPERTIES -> {}
+      case TRUNCATE, CONCAT, COMMIT, PROPERTIES, OPEN -> {}
     }
   }
 }

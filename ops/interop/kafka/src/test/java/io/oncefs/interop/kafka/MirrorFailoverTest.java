@@ -63,7 +63,7 @@ class MirrorFailoverTest {
       mirror.destroyForcibly().waitFor();
       produce(producer);
       awaitEverything(east);
-      east.kill("master-1");
+      east.kill(east.leader());
       for (String each : east.chunkservers()) {
         east.kill(each);
       }

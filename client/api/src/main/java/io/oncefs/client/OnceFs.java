@@ -4,6 +4,7 @@ import io.oncefs.client.core.FeedCursor;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
@@ -182,6 +183,18 @@ public final class OnceFs implements AutoCloseable {
    */
   public AppenderBuilder appender(long id) {
     return appenders.at(id);
+  }
+
+  /**
+   * Returns a named writer of the file with an {@linkplain FileInfo#id id} that other processes can
+   * use at the same time. No server is contacted before its first call.
+   *
+   * @param name as for {@link AppenderBuilder#writer}
+   * @throws IllegalArgumentException if the name is invalid
+   * @throws InvalidArgument if the id is not positive
+   */
+  public SharedWriter sharedWriter(long id, String name) throws InvalidArgument {
+    return new SharedWriter(session.sharedWriter(NamespaceClient.fileId(id), WriterId.named(name)));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.client.session.read.TailSession;
 import io.oncefs.common.Slice;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,7 +19,18 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ReadChannel implements SeekableByteChannel {
   private static final int READ_BYTES_MAX = 8 << 20;
 
+  /**
+   * The readable range of a file at one instant.
+   *
+   * @param firstOffset the first readable offset
+   * @param truncations how often the file was truncated before it had this length
+   * @param unchangedLength how many leading bytes are the same as after the number of truncations
+   *     that was asked about. It may be too low if there were more than 16 since.
+   */
+  public record Range(long firstOffset, long length, long truncations, long unchangedLength) {}
+
   private final FileReadSession file;
+  private final FileInfo info;
   private final long readAheadBytes;
   private long position;
 
@@ -33,9 +45,10 @@ public final class ReadChannel implements SeekableByteChannel {
   /**
    * @param readAheadBytes the read-ahead limit of the streams that this channel opens
    */
-  ReadChannel(FileReadSession file, long firstOffset, long readAheadBytes) {
+  ReadChannel(FileReadSession file, FileInfo info, long readAheadBytes) {
     this.file = file;
-    this.position = firstOffset;
+    this.info = info;
+    this.position = info.firstOffset();
     this.readAheadBytes = readAheadBytes;
   }
 
@@ -101,6 +114,30 @@ public final class ReadChannel implements SeekableByteChannel {
   }
 
   /**
+   * Returns the file's status when the channel was opened. Its length may be {@linkplain
+   * FileInfo#lengthExact inexact}.
+   */
+  public FileInfo info() {
+    return info;
+  }
+
+  /**
+   * Returns the current range of the file. A reader that stores an offset together with {@link
+   * Range#truncations} can later tell whether the bytes before that offset are still the same.
+   *
+   * @param truncationsSeen the {@link Range#truncations} of an earlier result, or 0
+   */
+  public synchronized Range range(long truncationsSeen)
+      throws ClosedChannelException, OnceFsException {
+    long length = size();
+    return new Range(
+        Math.min(file.firstOffset(), length),
+        length,
+        file.reportedTruncations(),
+        Math.min(length, file.unchangedSince(truncationsSeen)));
+  }
+
+  /**
    * Returns how many leading bytes have never changed. That is the {@link #size}, or the shortest
    * length that the file was ever truncated to.
    */
@@ -137,13 +174,27 @@ public final class ReadChannel implements SeekableByteChannel {
    * @param from the offset of the first byte, from 0 to the file's length
    * @throws InvalidArgument if {@code from} is out of range
    */
-  public synchronized InputStream tail(long from) throws OnceFsException {
+  public InputStream tail(long from) throws OnceFsException {
+    return new TailStream(follow(from, readAheadBytes));
+  }
+
+  /**
+   * Follows this file without blocking a thread. The follower is independent of the channel.
+   *
+   * @param from the offset of the first byte, from 0 to the file's length
+   * @throws InvalidArgument if {@code from} is out of range
+   */
+  public Follower follow(long from) throws OnceFsException {
+    return new Follower(follow(from, 0));
+  }
+
+  private synchronized TailSession follow(long from, long aheadBytes) throws OnceFsException {
     long length = from > knownLength.get() ? currentLength() : knownLength.get();
     if (from < 0 || from > length) {
       throw new InvalidArgument(
           "cannot follow the file from offset " + from + ": its length is " + length);
     }
-    return new TailStream(file.follow(from, readAheadBytes));
+    return file.follow(from, aheadBytes);
   }
 
   /** Returns the offset of the next byte to be read. */

@@ -78,7 +78,7 @@ final class ReaderFactory {
   }
 
   ReadChannel channel(FileStatus status) throws OnceFsException {
-    return new ReadChannel(reader(status), status.firstOffset(), readAhead);
+    return new ReadChannel(reader(status), DirectoryLister.info(status), readAhead);
   }
 
   private FileReadSession reader(FileStatus status) throws OnceFsException {

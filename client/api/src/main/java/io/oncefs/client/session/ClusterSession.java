@@ -23,6 +23,7 @@ import io.oncefs.client.session.read.TailSession;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.client.session.write.FileTail;
 import io.oncefs.client.session.write.FinishedFileWriters;
+import io.oncefs.client.session.write.SharedWriterSession;
 import io.oncefs.client.session.write.WriterAdmin;
 import io.oncefs.client.session.write.WriterOpener;
 import io.oncefs.common.FileId;
@@ -205,6 +206,11 @@ public final class ClusterSession implements AutoCloseable {
                     : CompletableFuture.completedFuture(
                         AppendSession.finished(
                             context, tails.get(file), row.get(), writerSettings, failure)));
+  }
+
+  /** Returns a session for a named writer that other processes use too. It needs no closing. */
+  public SharedWriterSession sharedWriter(FileId file, WriterId writer) {
+    return new SharedWriterSession(context, () -> tails.get(file), writer);
   }
 
   /**

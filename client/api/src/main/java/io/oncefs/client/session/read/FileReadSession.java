@@ -78,6 +78,16 @@ public final class FileReadSession {
     return source.chunks().truncations().unchangedSince(0);
   }
 
+  /** Returns the number of truncations that the last {@link #length} refers to. */
+  public long reportedTruncations() {
+    return truncations;
+  }
+
+  /** Returns how many leading bytes the truncations after the first {@code count} have left. */
+  public long unchangedSince(long count) {
+    return source.chunks().truncations().unchangedSince(count);
+  }
+
   /** Returns the number of truncations, as of the last {@link #length} or later. */
   public long truncationCount() {
     return source.chunks().truncations().count();

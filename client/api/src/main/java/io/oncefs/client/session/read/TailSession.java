@@ -77,6 +77,9 @@ public final class TailSession {
   /** How many consecutive lookups found neither an open chunk nor new bytes. */
   private int emptyLookups;
 
+  /** Ends the current pause; null if there is none. */
+  private @Nullable Runnable resume;
+
   public TailSession(
       ClientContext context,
       ChunkLocationCache chunks,
@@ -113,6 +116,27 @@ public final class TailSession {
           }
           return next;
         });
+  }
+
+  /**
+   * Returns the number of truncations that the delivered bytes refer to. No call may be pending.
+   */
+  public long truncations() {
+    return reader.truncations();
+  }
+
+  /** Ends a pause early, because the file has probably changed. Thread-safe. */
+  public void checkNow() {
+    context
+        .loop()
+        .execute(
+            () -> {
+              pauses.reset();
+              emptyLookups = 0;
+              if (resume != null) {
+                resume.run();
+              }
+            });
   }
 
   /** Stops following, and fails the pending call. Idempotent and thread-safe. */
@@ -419,11 +443,26 @@ public final class TailSession {
     if (emptyLookups <= LOOKUPS_BEFORE_IDLE) {
       pause(next);
     } else {
-      context.loop().after(IDLE_PAUSE_NANOS, () -> advance(next));
+      pause(IDLE_PAUSE_NANOS, next);
     }
   }
 
   private void pause(CompletableFuture<List<Slice>> next) {
-    context.loop().after(pauses.nextNanos(), () -> advance(next));
+    pause(pauses.nextNanos(), next);
+  }
+
+  private void pause(long nanos, CompletableFuture<List<Slice>> next) {
+    Runnable once =
+        new Runnable() {
+          @Override
+          public void run() {
+            if (equals(resume)) {
+              resume = null;
+              advance(next);
+            }
+          }
+        };
+    resume = once;
+    context.loop().after(nanos, once);
   }
 }

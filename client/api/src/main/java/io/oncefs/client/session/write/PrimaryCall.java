@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one request to the primary of a file's tail, and retries by the {@link RetryPolicy} until
- * it is answered or the deadline passes. It looks the tail up first, so that a refusal can be
- * believed.
+ * it is answered or the deadline passes. A refusal is believed only from a tail that was looked up
+ * after the call began.
  */
 final class PrimaryCall<R extends ChunkReply> {
   private final ClientContext context;
@@ -57,6 +57,18 @@ final class PrimaryCall<R extends ChunkReply> {
       long deadlineNanos) {
     PrimaryCall<R> ask = new PrimaryCall<>(context, tails, requestFor, expected, deadlineNanos);
     ask.findTail(TailRequest.fresh(ask.beganNanos));
+    return ask.answer;
+  }
+
+  /** Like {@link #ask}, but tries the cached tail first. Its answer must be true forever. */
+  static <R extends ChunkReply> CompletableFuture<R> askCachedTail(
+      ClientContext context,
+      FileTail tails,
+      Function<ChunkId, ChunkRequest> requestFor,
+      Class<R> expected,
+      long deadlineNanos) {
+    PrimaryCall<R> ask = new PrimaryCall<>(context, tails, requestFor, expected, deadlineNanos);
+    ask.findTail(TailRequest.any());
     return ask.answer;
   }
 
@@ -116,7 +128,8 @@ final class PrimaryCall<R extends ChunkReply> {
       answer.complete(expected.cast(reply));
     } else if (reply instanceof Refused refused) {
       RetryCause cause = RetryCause.of(refused.code());
-      if (cause == RetryCause.FINAL || cause == RetryCause.NEGATIVE) {
+      if (cause == RetryCause.FINAL
+          || (cause == RetryCause.NEGATIVE && from.readNanos() >= beganNanos)) {
         fail(failureOf(refused));
       } else {
         onFailure(from, cause, refused.code() + ": " + refused.message());
@@ -127,11 +140,17 @@ final class PrimaryCall<R extends ChunkReply> {
   }
 
   private Failure failureOf(Refused refused) {
-    return refused.code() == Refused.Code.WRITER_EXPIRED
-        ? Failure.of(
-            Failure.Kind.WRITER_EXPIRED,
-            "the writer was removed from the file; choose another name")
-        : Failures.ofRefusal(refused);
+    return switch (refused.code()) {
+      case WRITER_EXPIRED ->
+          Failure.of(
+              Failure.Kind.WRITER_EXPIRED,
+              "the writer was removed from the file; choose another name");
+      case WRITER_FENCED ->
+          Failure.of(Failure.Kind.WRITER_FENCED, refused.message(), refused.detail());
+      case OUT_OF_SEQUENCE -> Failures.outOfSequence(refused.detail());
+      case SEQUENCE_REUSED -> Failures.sequenceReused(refused.detail());
+      default -> Failures.ofRefusal(refused);
+    };
   }
 
   private void onFailure(Tail from, RetryCause cause, String problem) {

@@ -33,6 +33,11 @@ public final class WriterOpener {
     return takeOverFrom(new WriterEpoch(0), context.deadline());
   }
 
+  /** Returns the writer's row, and fences nobody. A writer that does not exist is created. */
+  CompletableFuture<WriterRow> join(long deadlineNanos) {
+    return ask(new WriterEpoch(0), deadlineNanos).thenApply(WriterOpened::row);
+  }
+
   private CompletableFuture<WriterRow> takeOverFrom(WriterEpoch holder, long deadlineNanos) {
     return ask(holder, deadlineNanos)
         .thenCompose(

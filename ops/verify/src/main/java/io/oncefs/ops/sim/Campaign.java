@@ -166,8 +166,8 @@ public final class Campaign {
   }
 
   /**
-   * Returns the rare branches of the workload that no run has reached. UPGRADE and BANK_MIRROR have
-   * none.
+   * Returns the rare branches of the workload that no run has reached. UPGRADE, BANK_MIRROR and
+   * SHARED have none.
    */
   public Set<CoverageProbe> unreached(@Nullable Workload workload) {
     Set<CoverageProbe> unreached = EnumSet.allOf(CoverageProbe.class);
@@ -181,6 +181,7 @@ public final class Campaign {
                 || each.needsFeed() != (workload == Workload.FEED)
                 || each.needsMirror() != (workload == Workload.EDITS_MIRROR)
                 || workload == Workload.BANK_MIRROR
+                || workload == Workload.SHARED
                 || each.needsBank() != (workload == Workload.BANK));
     return unreached;
   }

@@ -14,6 +14,7 @@ import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.edit.FeedWorkload;
 import io.oncefs.ops.sim.mirror.MirrorSite;
 import io.oncefs.ops.sim.nemesis.Nemesis;
+import io.oncefs.ops.sim.shared.SharedWriterWorkload;
 import io.oncefs.ops.sim.tier.CodeWorkload;
 import io.oncefs.ops.sim.tier.TierWorkload;
 import io.oncefs.ops.sim.upgrade.UpgradeWorkload;
@@ -215,6 +216,8 @@ public final class Simulation implements ActorWorkload.Run {
       actors = new CodeWorkload(cluster, this, plan.operations());
     } else if (plan.workload() == Workload.FEED || plan.workload() == Workload.EDITS_MIRROR) {
       actors = new FeedWorkload(cluster, this, plan.operations());
+    } else if (plan.workload() == Workload.SHARED) {
+      actors = new SharedWriterWorkload(cluster, this, plan.operations());
     } else if (plan.workload().isBank()) {
       actors = new BankWorkload(cluster, this, plan.operations());
     }
@@ -242,8 +245,9 @@ public final class Simulation implements ActorWorkload.Run {
       mirror.start();
     }
 
-    if (plan.workload().isBank()) {
-      // The bank has its own ordinary writers and readers.
+    if (plan.workload().files == 0) {
+      // Such a workload has its own writers and readers.
+
       operationsLeft = 0;
       IntStream.range(0, plan.workload().clients).forEach(this::addActorsOnly);
       return;

@@ -97,7 +97,13 @@ public enum Workload {
    */
   BANK_MIRROR(0, 3, 0, 2, 500, 2, 50, 150),
   /** Like {@link #BANK_MIRROR}, for everything that {@link #FEED} does. */
-  EDITS_MIRROR(1, 2, 1, 2, 500, 2, 50, 150);
+  EDITS_MIRROR(1, 2, 1, 2, 500, 2, 50, 150),
+
+  /**
+   * Several clients append under the same writer names, as gateways do. It runs only when it is
+   * named.
+   */
+  SHARED(0, 3, 0, 2, 500, 2, 50, 150);
 
   final int files;
   final int clients;

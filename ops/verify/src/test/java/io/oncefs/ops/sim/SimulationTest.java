@@ -58,6 +58,11 @@ class SimulationTest {
   }
 
   @Test
+  void gatewaysThatShareAWriterStoreEachSequenceOnce() throws InterruptedException {
+    run(Workload.SHARED, 24, 1);
+  }
+
+  @Test
   void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
     run(Workload.UPGRADE, 12, 2);
   }
@@ -65,7 +70,17 @@ class SimulationTest {
   @ParameterizedTest
   @NullSource
   @EnumSource(
-      names = {"EDITS", "BANK", "UPGRADE", "TIERS", "CODES", "FEED", "BANK_MIRROR", "EDITS_MIRROR"})
+      names = {
+        "EDITS",
+        "BANK",
+        "UPGRADE",
+        "TIERS",
+        "CODES",
+        "FEED",
+        "BANK_MIRROR",
+        "EDITS_MIRROR",
+        "SHARED"
+      })
   @EnabledIfSystemProperty(named = "oncefs.test.seeds", matches = "\\d+")
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void manySeedsPassAndReachEveryRareBranch(Workload workload) throws InterruptedException {

@@ -4,7 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.oncefs.client.ClientClosed;
 import io.oncefs.client.Interrupted;
 import io.oncefs.client.OnceFsException;
-import io.oncefs.ops.gateway.protocol.S3Server;
+import io.oncefs.ops.gateway.protocol.GatewayServer;
 import io.oncefs.ops.gateway.protocol.S3Servlet;
 import io.oncefs.ops.gateway.store.Appends;
 import io.oncefs.ops.http.AdminGuard;
@@ -104,7 +104,7 @@ final class RunningGateway implements Gateway {
             metrics,
             authenticator.audit());
     opened.push(
-        S3Server.start(
+        GatewayServer.start(
             settings.bind(), settings.address().port(), authenticator.credentials(), servlet));
     opened.push(
         AdminServer.start(

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The HTTP server of the S3 port. */
-public final class S3Server implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
+public final class GatewayServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayServer.class);
   private static final int THREADS_MAX = 200;
   private static final int CONNECTIONS_MAX = 4_096;
   private static final int HEADER_BYTES_MAX = 32 << 10;
@@ -36,12 +36,12 @@ public final class S3Server implements AutoCloseable {
 
   private final Server server;
 
-  private S3Server(Server server) {
+  private GatewayServer(Server server) {
     this.server = server;
   }
 
   /** Starts to listen, with HTTPS if the credentials have certificates. */
-  public static S3Server start(String host, int port, Credentials credentials, S3Servlet servlet)
+  public static GatewayServer start(String host, int port, Credentials credentials, S3Servlet servlet)
       throws IOException {
     QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX);
     threads.setName("s3");
@@ -62,9 +62,9 @@ public final class S3Server implements AutoCloseable {
     context.getServletHandler().setDecodeAmbiguousURIs(true);
     context.addServlet(servlet, "/*");
     server.setHandler(new GracefulHandler(context));
-    server.setErrorHandler(S3Server::refuse);
+    server.setErrorHandler(GatewayServer::refuse);
     server.setStopTimeout(GRACE.toMillis());
-    S3Server started = new S3Server(server);
+    GatewayServer started = new GatewayServer(server);
     try {
       server.start();
     } catch (Exception failed) {

@@ -38,12 +38,13 @@ install_tools() {
   fi
   [ -x "$clients/bin/aws" ] || micromamba create -q -y -p "$clients" -c conda-forge python=3.12 'awscli>=2.30' 'boto3>=1.40' \
     rclone python-duckdb duckdb-extension-httpfs pyarrow deltalake || return 1
-  install_javascript_sdk "${tools%/*}/s3-javascript"
+  install_javascript "${tools%/*}/s3-javascript" ops/interop/s3/src/test/javascript &&
+    install_javascript "${tools%/*}/streams-javascript" ops/interop/streams/src/test/javascript
 }
 
-# Installs Node.js from conda-forge, because Debian's is too old, and the locked version of the AWS SDK from npm.
-install_javascript_sdk() {
-  local prefix=$1 sources=ops/interop/s3/src/test/javascript
+# Installs Node.js from conda-forge, because Debian's is too old, and the locked packages of a directory from npm.
+install_javascript() {
+  local prefix=$1 sources=$2
   [ -x "$prefix/bin/node" ] || micromamba create -q -y -p "$prefix" -c conda-forge nodejs=22 || return 1
   cmp -s "$sources/package-lock.json" "$prefix/installed.json" && return
   cp "$sources"/package{,-lock}.json "$prefix" &&

@@ -24,6 +24,7 @@
     <module>flink</module>
     <module>kafka</module>
     <module>s3</module>
+    <module>streams</module>
   </modules>
 
   <properties>

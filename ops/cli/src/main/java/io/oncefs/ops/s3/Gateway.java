@@ -29,6 +29,9 @@ public interface Gateway extends NodeView, AutoCloseable {
   /** Returns the URL that S3 clients use. */
   String endpoint();
 
+  /** Returns the URL under which the files are served as streams. */
+  String streamsEndpoint();
+
   /** Stops the gateway. Requests in progress get a few seconds to finish. */
   @Override
   void close();

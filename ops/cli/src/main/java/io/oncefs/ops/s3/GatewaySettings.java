@@ -13,7 +13,8 @@ import java.util.Map;
 /**
  * The settings of a gateway.
  *
- * @param address the address of the S3 port; the admin HTTP port is two above it
+ * @param address the address of the S3 port; the port for streams is one above it, and the admin
+ *     HTTP port two
  * @param bind the interface to listen on
  * @param root the directory whose subdirectories are the buckets
  */
@@ -23,7 +24,8 @@ public record GatewaySettings(
     HostPort address,
     String bind,
     String root,
-    Duration uploadExpiry) {
+    Duration uploadExpiry,
+    Duration longPollTimeout) {
   /** The S3 port of the first gateway on a machine. */
   public static final int USUAL_PORT = 9600;
 
@@ -34,11 +36,18 @@ public record GatewaySettings(
 
   public static final Map<String, Rule> RULES =
       Map.of(
-          PREFIX + "address", Rule.text(text -> HostPort.parse(text).requireRoomFor(PORTS)),
-          PREFIX + "bind", Rule.text(HostPort::parseHost),
-          PREFIX + "root", Rule.text(GatewaySettings::checkRoot),
-          PREFIX + "upload-expiry", Rule.duration(60_000),
-          PREFIX + "java-options", Rule.text());
+          PREFIX + "address",
+          Rule.text(text -> HostPort.parse(text).requireRoomFor(PORTS)),
+          PREFIX + "bind",
+          Rule.text(HostPort::parseHost),
+          PREFIX + "root",
+          Rule.text(GatewaySettings::checkRoot),
+          PREFIX + "upload-expiry",
+          Rule.duration(60_000),
+          PREFIX + "long-poll-timeout",
+          Rule.duration(100),
+          PREFIX + "java-options",
+          Rule.text());
 
   private static void checkRoot(String root) {
     Checks.argument(
@@ -57,14 +66,26 @@ public record GatewaySettings(
         address,
         bind.isEmpty() ? address.host() : bind,
         "/" + config.getString(PREFIX + "root").replaceAll("^/|/$", ""),
-        config.getDuration(PREFIX + "upload-expiry"));
+        config.getDuration(PREFIX + "upload-expiry"),
+        config.getDuration(PREFIX + "long-poll-timeout"));
   }
 
   /** Returns the defaults for a gateway on a port of loopback. */
   public static GatewaySettings onLoopback(String masters, TlsSettings tls, int port) {
     GatewaySettings usual = of(ConfigFactory.defaultReference());
     return new GatewaySettings(
-        masters, tls, new HostPort("127.0.0.1", port), "127.0.0.1", usual.root, usual.uploadExpiry);
+        masters,
+        tls,
+        new HostPort("127.0.0.1", port),
+        "127.0.0.1",
+        usual.root,
+        usual.uploadExpiry,
+        usual.longPollTimeout);
+  }
+
+  /** Returns where the gateway at an address serves streams. */
+  public static HostPort streamsOf(HostPort address) {
+    return address.above(1);
   }
 
   /** Returns the admin HTTP address of the gateway at an address. */

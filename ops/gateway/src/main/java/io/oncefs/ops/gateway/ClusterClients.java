@@ -1,12 +1,16 @@
 package io.oncefs.ops.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.Identity;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsBuilder;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.Unavailable;
 import io.oncefs.ops.gateway.protocol.Callers;
 import io.oncefs.ops.gateway.store.BucketRules;
 import io.oncefs.ops.gateway.store.Caller;
@@ -16,7 +20,9 @@ import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,14 +30,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The gateway's clients of the cluster. Its own identity only reads the access keys, and keeps the
- * rules of buckets. On a secure cluster, each key has a client with that key's bearer token, so the
- * masters check and audit every request as its user. On a plaintext cluster, all requests share the
- * gateway's client.
+ * rules of buckets. On a secure cluster, each bearer token, and so each key, has a client of its
+ * own, so the masters check and audit every request as its user. On a plaintext cluster, all
+ * requests share the gateway's client.
  */
 final class ClusterClients implements Callers, AutoCloseable {
   private static final Duration KEYS_CACHED = Duration.ofSeconds(2);
@@ -42,6 +49,12 @@ final class ClusterClients implements Callers, AutoCloseable {
 
   private static final long UNACKED_BYTES_PER_UPLOAD = 4 << 20;
 
+  /** Each token needs a client with its own thread and connections. */
+  private static final int TOKEN_CLIENTS_MAX = 256;
+
+  /** Anybody can send a token, so only this many unknown ones are tried at a time. */
+  private static final int VERIFICATIONS_MAX = 8;
+
   private final String masters;
   private final @Nullable Path certificates;
   private final Clock clock;
@@ -49,7 +62,11 @@ final class ClusterClients implements Callers, AutoCloseable {
   private final AccessKeys keys;
   private final Cache<String, AccessKey> cached =
       Caffeine.newBuilder().expireAfterWrite(KEYS_CACHED).build();
-  private final Map<AccessKey, Lease> leases = new HashMap<>();
+  private final Semaphore verifications = new Semaphore(VERIFICATIONS_MAX, true);
+
+  /** The clients of users, by their tokens. */
+  private final Map<String, Lease> leases = new HashMap<>();
+
   private final Map<Caller, Lease> byCaller = new HashMap<>();
   private volatile boolean keysRequired;
 
@@ -125,10 +142,92 @@ final class ClusterClients implements Callers, AutoCloseable {
       return new Caller(own, key == null ? "anonymous" : key.user(), false);
     }
     synchronized (this) {
-      Lease lease = leases.computeIfAbsent(Objects.requireNonNull(key), this::connect);
-      lease.requests++;
-      return lease.caller;
+      Caller known = lease(Objects.requireNonNull(key).token());
+      return known != null
+          ? known
+          : register(
+              key.token(), new Caller(builder().token(key.token()).connect(), key.user(), true));
     }
+  }
+
+  @Override
+  public Optional<Caller> authenticate(String bearer) throws IOException {
+    int colon = bearer.indexOf(':');
+    if (colon >= 0) {
+      byte[] secret = bearer.substring(colon + 1).getBytes(UTF_8);
+      return find(bearer.substring(0, colon))
+          .filter(key -> MessageDigest.isEqual(secret, key.secret().getBytes(UTF_8)))
+          .map(this::acquire);
+    } else if (certificates == null) {
+      return Optional.empty();
+    }
+    Caller known = lease(bearer);
+    if (known != null) {
+      return Optional.of(known);
+    }
+    verifications.acquireUninterruptibly();
+    try {
+      known = lease(bearer);
+      return known != null ? Optional.of(known) : verify(bearer);
+    } finally {
+      verifications.release();
+    }
+  }
+
+  /** Asks the masters whose token it is. */
+  private Optional<Caller> verify(String token) throws OnceFsException {
+    makeRoom();
+    OnceFs fs = builder().token(token).connect();
+    Caller caller = null;
+    try {
+      Identity identity = fs.whoami();
+      // The connection has the gateway's certificate, whose rights no request may get.
+      if (identity.method().equals("token")) {
+        caller = register(token, new Caller(fs, identity.user(), true));
+      }
+    } catch (PermissionDenied invalid) {
+      // The result is empty.
+    } finally {
+      if (caller == null || !caller.fs().equals(fs)) {
+        fs.close();
+      }
+    }
+    return Optional.ofNullable(caller);
+  }
+
+  private void makeRoom() throws Unavailable {
+    Lease oldest;
+    synchronized (this) {
+      if (leases.size() < TOKEN_CLIENTS_MAX) {
+        return;
+      }
+      oldest =
+          leases.values().stream()
+              .filter(each -> each.requests == 0)
+              .min(Comparator.comparingLong(each -> each.releasedNanos))
+              .orElseThrow(
+                  () ->
+                      new Unavailable(
+                          "the gateway is serving " + TOKEN_CLIENTS_MAX + " tokens at once"));
+    }
+    close(each -> each.equals(oldest) && each.requests == 0);
+  }
+
+  private synchronized @Nullable Caller lease(String token) {
+    Lease lease = leases.get(token);
+    if (lease == null) {
+      return null;
+    }
+    lease.requests++;
+    return lease.caller;
+  }
+
+  /** Leases the token's caller, which is this one unless another was registered meanwhile. */
+  private synchronized Caller register(String token, Caller caller) {
+    Lease lease = leases.computeIfAbsent(token, absent -> new Lease(caller));
+    byCaller.put(lease.caller, lease);
+    lease.requests++;
+    return lease.caller;
   }
 
   /**
@@ -166,12 +265,6 @@ final class ClusterClients implements Callers, AutoCloseable {
     } finally {
       release(caller);
     }
-  }
-
-  private Lease connect(AccessKey key) {
-    Lease lease = new Lease(new Caller(builder().token(key.token()).connect(), key.user(), true));
-    byCaller.put(lease.caller, lease);
-    return lease;
   }
 
   @Override

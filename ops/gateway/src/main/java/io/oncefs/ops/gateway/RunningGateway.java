@@ -7,6 +7,7 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.gateway.protocol.GatewayServer;
 import io.oncefs.ops.gateway.protocol.S3Servlet;
 import io.oncefs.ops.gateway.store.Appends;
+import io.oncefs.ops.gateway.stream.http.StreamHandler;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.health.SecurityStatus;
@@ -35,10 +36,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A gateway with its S3 port, its admin HTTP and its background work. */
+/** A gateway with its ports for S3, streams and admin HTTP, and its background work. */
 final class RunningGateway implements Gateway {
   private static final Logger LOG = LoggerFactory.getLogger(RunningGateway.class);
   private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration STREAMS_INTERVAL = Duration.ofSeconds(5);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
   private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofHours(1);
 
@@ -105,7 +107,20 @@ final class RunningGateway implements Gateway {
             authenticator.audit());
     opened.push(
         GatewayServer.start(
-            settings.bind(), settings.address().port(), authenticator.credentials(), servlet));
+            settings.bind(),
+            settings.address().port(),
+            authenticator.credentials(),
+            GatewayServer.s3(servlet)));
+    StreamHandler streams =
+        new StreamHandler(settings, clients, host, metrics, authenticator.audit());
+    opened.push(
+        GatewayServer.start(
+            settings.bind(),
+            GatewaySettings.streamsOf(settings.address()).port(),
+            authenticator.credentials(),
+            new GatewayServer.Service(
+                "streams", streams, StreamHandler::refuse, StreamHandler.CONNECTIONS_MAX)));
+    opened.push(streams::endLiveReads);
     opened.push(
         AdminServer.start(
             settings.bind(),
@@ -117,12 +132,17 @@ final class RunningGateway implements Gateway {
     SecurityStatus.publish(this, host.clock());
     repeat("gateway-certificates", TICK, () -> authenticator.credentials().reload());
     repeat("gateway-probe", TICK, this::probe);
+    repeat("gateway-streams", STREAMS_INTERVAL, streams::maintain);
     repeat(
         "gateway-expiry",
         Collections.min(List.of(EXPIRY_INTERVAL_MAX, settings.uploadExpiry())),
         this::expireUploads);
     repeat("gateway-lifecycle", EXPIRY_INTERVAL_MAX, this::applyLifecycleRules);
-    LOG.info("serving the buckets in {} on {}", settings.root(), endpoint());
+    LOG.info(
+        "serving {} as buckets on {}, and as streams on {}",
+        settings.root(),
+        endpoint(),
+        streamsEndpoint());
   }
 
   private void repeat(String name, Duration interval, Runnable task) {
@@ -176,7 +196,16 @@ final class RunningGateway implements Gateway {
 
   @Override
   public String endpoint() {
-    return (authenticator.credentials().connectsWithTls() ? "https://" : "http://") + address();
+    return scheme() + address();
+  }
+
+  @Override
+  public String streamsEndpoint() {
+    return scheme() + GatewaySettings.streamsOf(settings.address());
+  }
+
+  private String scheme() {
+    return authenticator.credentials().connectsWithTls() ? "https://" : "http://";
   }
 
   @Override

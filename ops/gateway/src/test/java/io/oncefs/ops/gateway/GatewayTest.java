@@ -97,7 +97,13 @@ class GatewayTest {
       throws Exception {
     GatewaySettings exposed =
         new GatewaySettings(
-            usual.masters(), usual.tls(), usual.address(), "0.0.0.0", "/", usual.uploadExpiry());
+            usual.masters(),
+            usual.tls(),
+            usual.address(),
+            "0.0.0.0",
+            "/",
+            usual.uploadExpiry(),
+            usual.longPollTimeout());
     assertThrows(
         IllegalArgumentException.class, () -> new GatewayProvider().start(exposed, "", GUARD));
     assertEquals("403 AccessDenied", send("PUT /bucket HTTP/1.1\r\nHost: site.example\r\n\r\n"));

@@ -26,9 +26,9 @@ import picocli.CommandLine.Option;
     name = "add-gateway",
     mixinStandardHelpOptions = true,
     description =
-        "Starts an S3 gateway on this machine. It serves the cluster that bootstrap-quorum created"
-            + " in the directory. Without --port, it starts the gateways that were started here"
-            + " before, or else a first one.",
+        "Starts a gateway for S3 and streams on this machine. It serves the cluster that"
+            + " bootstrap-quorum created in the directory. Without --port, it starts the gateways"
+            + " that were started here before, or else a first one.",
     footer = {"oncefs add-gateway", "oncefs add-gateway --host host1 --port 9603"})
 public final class AddGatewayCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
@@ -37,7 +37,9 @@ public final class AddGatewayCommand implements Callable<Integer> {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "The S3 port. Default: that of oncefs.gateway.address, which is 9600.")
+      description =
+          "The S3 port. Streams use the next one. Default: that of oncefs.gateway.address, which is"
+              + " 9600.")
   private @Nullable Integer port;
 
   @Option(
@@ -87,7 +89,11 @@ public final class AddGatewayCommand implements Callable<Integer> {
       LaunchSpec launch = LaunchSpec.gateway(home, name, address);
       if (!running) {
         Daemons.requireFree(
-            address.host(), List.of(address.port(), GatewaySettings.httpOf(address).port()));
+            address.host(),
+            List.of(
+                address.port(),
+                GatewaySettings.streamsOf(address).port(),
+                GatewaySettings.httpOf(address).port()));
         daemons.start(launch);
         home.recordAddress(name, address.toString());
       }
@@ -99,6 +105,7 @@ public final class AddGatewayCommand implements Callable<Integer> {
           running ? "nothing" : "started");
     }
     options.output().print(grid);
+    options.say("streams are served one port above the S3 endpoint");
     options.say("next:");
     options.say("  oncefs access-key create USER --config " + ShellQuote.of(home.configuration()));
     return ExitCode.OK.number();

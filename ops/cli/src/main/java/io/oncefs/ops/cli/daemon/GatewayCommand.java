@@ -27,9 +27,9 @@ import picocli.CommandLine.Option;
     name = "gateway",
     mixinStandardHelpOptions = true,
     description =
-        "Runs an S3 gateway in the foreground. It keeps no state, so several can serve one"
-            + " cluster. Until you create the first access key, it listens only on loopback. On a"
-            + " plaintext cluster it then also accepts unsigned requests.",
+        "Runs a gateway for S3 and streams in the foreground. It keeps no state, so several can"
+            + " serve one cluster. Until you create the first access key, it listens only on"
+            + " loopback. On a plaintext cluster it then also accepts unsigned requests.",
     footer = "oncefs gateway -Doncefs.gateway.address=127.0.0.1:9600")
 public final class GatewayCommand implements Callable<Integer> {
   @Mixin private ConfigOptions configuration = new ConfigOptions();
@@ -61,7 +61,13 @@ public final class GatewayCommand implements Callable<Integer> {
             caller -> masterAddresses.stream().anyMatch(each -> Quorum.resolvesTo(each, caller)));
     CountDownLatch cleanedUp = new CountDownLatch(1);
     try (Gateway gateway = provider.start(settings.gateway(), settings.render(), guard)) {
-      options.say("gateway on " + gateway.endpoint() + ", admin port " + gateway.httpAddress());
+      options.say(
+          "gateway on "
+              + gateway.endpoint()
+              + ", streams on "
+              + gateway.streamsEndpoint()
+              + ", admin port "
+              + gateway.httpAddress());
       ShutdownSignal.awaitOr(new CompletableFuture<>(), cleanedUp);
     } finally {
       cleanedUp.countDown();

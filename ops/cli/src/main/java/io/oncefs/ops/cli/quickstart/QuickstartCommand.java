@@ -159,7 +159,7 @@ public final class QuickstartCommand implements Callable<Integer> {
       endpoints(cluster, gateway, home, log);
       if (!exit) {
         if (gateway != null) {
-          options.say("  " + gateway.command(fs));
+          gateway.commands(fs).forEach(each -> options.say("  " + each));
         }
         options.say("stays up until you press Ctrl-C");
         ShutdownSignal.awaitOr(new CompletableFuture<>(), cleanedUp);

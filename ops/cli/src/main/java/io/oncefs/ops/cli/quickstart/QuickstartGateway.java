@@ -18,9 +18,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The S3 gateway of the quickstart, and a command to try it with. */
+/** The gateway of the quickstart, and commands to try it with. */
 final class QuickstartGateway implements AutoCloseable {
   private static final String USER = "quickstart";
+  private static final String STREAMS = Demonstration.DIRECTORY + "/streams";
 
   private final Gateway gateway;
   private final TlsSettings tls;
@@ -52,29 +53,41 @@ final class QuickstartGateway implements AutoCloseable {
     servers.row("gateway", gateway.address(), AdminClient.url(gateway.httpAddress()) + "/", null);
   }
 
-  /** Returns a command that lists the demonstration's files, with a key if one is needed. */
-  String command(OnceFs fs) throws OnceFsException {
+  /**
+   * Returns commands that list the demonstration's files and use a stream, with a key if needed.
+   */
+  List<String> commands(OnceFs fs) throws OnceFsException {
     String list =
         "aws s3 ls s3:/" + Demonstration.DIRECTORY + "/ --endpoint-url " + gateway.endpoint();
     AccessKeys keys = new AccessKeys(fs);
     Path certificates = tls.directory();
     if (certificates == null && !keys.areRequired()) {
-      return list + " --no-sign-request";
+      return withStreamCommands(list + " --no-sign-request", "");
     }
     AccessKey key =
         keys.list().stream().filter(each -> each.user().equals(USER)).findFirst().orElse(null);
     if (key == null) {
       key = keys.create(USER, List.of());
     }
-    return "AWS_ACCESS_KEY_ID="
-        + key.id()
-        + " AWS_SECRET_ACCESS_KEY="
-        + key.secret()
-        + " "
-        + list
-        + (certificates == null
-            ? ""
-            : " --ca-bundle " + ShellQuote.of(certificates.resolve("gateway/ca.crt")));
+    String aws =
+        "AWS_ACCESS_KEY_ID=" + key.id() + " AWS_SECRET_ACCESS_KEY=" + key.secret() + " " + list;
+    String curlOptions = " --oauth2-bearer " + key.id() + ":" + key.secret();
+    if (certificates == null) {
+      return withStreamCommands(aws, curlOptions);
+    }
+    fs.mkdirs(STREAMS);
+    fs.chown(STREAMS, USER, "");
+    String authorities = ShellQuote.of(certificates.resolve("gateway/ca.crt"));
+    return withStreamCommands(
+        aws + " --ca-bundle " + authorities, curlOptions + " --cacert " + authorities);
+  }
+
+  private List<String> withStreamCommands(String first, String curlOptions) {
+    String url = gateway.streamsEndpoint() + STREAMS + "/events";
+    return List.of(
+        first,
+        "curl -X PUT -H 'Content-Type: application/json' -d '{\"hello\":1}' " + url + curlOptions,
+        "curl -N '" + url + "?offset=-1&live=sse'" + curlOptions);
   }
 
   @Override

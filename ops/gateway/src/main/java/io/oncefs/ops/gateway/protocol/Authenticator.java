@@ -7,11 +7,9 @@ import io.oncefs.runtime.Clock;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.regex.Pattern;
 
 /** Decides whether a request may use the gateway, and with which access key. */
 final class Authenticator {
-  private static final Pattern LOCAL_HOST = Pattern.compile("localhost|[0-9.]+|\\[.*]");
 
   private final Callers callers;
   private final Clock clock;
@@ -29,7 +27,7 @@ final class Authenticator {
     if (http.getHeader("origin") != null) {
       throw new S3Error(
           Code.AccessDenied, "Without access keys, the gateway refuses requests from web pages.");
-    } else if (!LOCAL_HOST.matcher(http.getServerName()).matches()) {
+    } else if (!Callers.isLocalName(http.getServerName())) {
       throw new S3Error(
           Code.AccessDenied,
           "Without access keys, address the gateway as localhost or by its IP address, with the"

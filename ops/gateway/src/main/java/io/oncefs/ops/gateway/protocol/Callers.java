@@ -4,10 +4,19 @@ import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.s3.AccessKey;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds access keys, and the clients that act for their users. */
 public interface Callers {
+  /** The host names that no web page can point at this machine. */
+  Pattern LOCAL_HOST = Pattern.compile("localhost|[0-9.]+|\\[.*]");
+
+  /** Whether an anonymous request may address the gateway by this name. */
+  static boolean isLocalName(String host) {
+    return LOCAL_HOST.matcher(host).matches();
+  }
+
   /** Whether requests need no signature. */
   boolean areAnonymous() throws IOException;
 
@@ -20,6 +29,12 @@ public interface Callers {
    * @param key null for an anonymous request
    */
   Caller acquire(@Nullable AccessKey key);
+
+  /**
+   * Returns the caller behind a bearer token, or behind an access key as {@code ID:SECRET}. It
+   * stays usable until it is released. The result is empty if the text is neither.
+   */
+  Optional<Caller> authenticate(String bearer) throws IOException;
 
   void release(Caller caller);
 }

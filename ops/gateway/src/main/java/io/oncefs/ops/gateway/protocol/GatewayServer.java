@@ -5,10 +5,12 @@ import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
@@ -25,11 +27,11 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTP server of the S3 port. */
+/** The HTTP server of one of the gateway's ports. */
 public final class GatewayServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayServer.class);
   private static final int THREADS_MAX = 200;
-  private static final int CONNECTIONS_MAX = 4_096;
+  private static final int S3_CONNECTIONS_MAX = 4_096;
   private static final int HEADER_BYTES_MAX = 32 << 10;
   private static final Duration IDLE = Duration.ofMinutes(1);
   private static final Duration GRACE = Duration.ofSeconds(10);
@@ -40,11 +42,26 @@ public final class GatewayServer implements AutoCloseable {
     this.server = server;
   }
 
+  /**
+   * What a port serves.
+   *
+   * @param errors answers what Jetty refuses before the handler sees it
+   */
+  public record Service(String name, Handler handler, Request.Handler errors, int connectionsMax) {}
+
+  /** Returns the service of the S3 port. */
+  public static Service s3(S3Servlet servlet) {
+    ServletContextHandler context = new ServletContextHandler();
+    context.getServletHandler().setDecodeAmbiguousURIs(true);
+    context.addServlet(servlet, "/*");
+    return new Service("S3", context, GatewayServer::refuse, S3_CONNECTIONS_MAX);
+  }
+
   /** Starts to listen, with HTTPS if the credentials have certificates. */
-  public static GatewayServer start(String host, int port, Credentials credentials, S3Servlet servlet)
+  public static GatewayServer start(String host, int port, Credentials credentials, Service service)
       throws IOException {
     QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX);
-    threads.setName("s3");
+    threads.setName(service.name().toLowerCase(Locale.ROOT));
     Server server = new Server(threads);
     HttpConnectionFactory http = new HttpConnectionFactory(configuration());
     ServerConnector connector =
@@ -54,15 +71,11 @@ public final class GatewayServer implements AutoCloseable {
     connector.setHost(host);
     connector.setPort(port);
     connector.setIdleTimeout(IDLE.toMillis());
-    connector.setAcceptQueueSize(THREADS_MAX);
+    connector.setAcceptQueueSize(service.connectionsMax());
     server.addConnector(connector);
-    server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
-
-    ServletContextHandler context = new ServletContextHandler();
-    context.getServletHandler().setDecodeAmbiguousURIs(true);
-    context.addServlet(servlet, "/*");
-    server.setHandler(new GracefulHandler(context));
-    server.setErrorHandler(GatewayServer::refuse);
+    server.addBean(new NetworkConnectionLimit(service.connectionsMax(), server));
+    server.setHandler(new GracefulHandler(service.handler()));
+    server.setErrorHandler(service.errors());
     server.setStopTimeout(GRACE.toMillis());
     GatewayServer started = new GatewayServer(server);
     try {
@@ -71,7 +84,15 @@ public final class GatewayServer implements AutoCloseable {
       started.close();
       Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
       throw new IOException(
-          "cannot listen on " + host + ":" + port + " for S3: " + cause.getMessage(), cause);
+          "cannot listen on "
+              + host
+              + ":"
+              + port
+              + " for "
+              + service.name()
+              + ": "
+              + cause.getMessage(),
+          cause);
     }
     return started;
   }
@@ -116,7 +137,7 @@ public final class GatewayServer implements AutoCloseable {
     try {
       server.stop();
     } catch (Exception late) {
-      LOG.warn("some S3 requests were cut off: {}", late.toString());
+      LOG.warn("some requests were cut off: {}", late.toString());
     }
   }
 }

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 public final class LiveCluster implements AutoCloseable {
   private static final Pattern MASTER = Pattern.compile("master-\\d+");
   private static final Pattern CHUNKSERVER = Pattern.compile("chunkserver-\\d+");
-  private static final int PORTS = 50;
+  private static final int PORTS = 50; private static final int GATEWAY_OFFSET = 40;
   private static final List<FileLock> RESERVATIONS = new ArrayList<>();
 
   private final Path directory;
@@ -158,6 +158,19 @@ public final class LiveCluster implements AutoCloseable {
   public void restartKilled() throws IOException, InterruptedException {
     oncefs("bootstrap-quorum", "--existing", dir());
     oncefs("add-chunkserver", "--existing", dir());
+  }
+
+  /**
+   * Starts a gateway with 256 MiB of heap, and returns its S3 port.
+   *
+   * @param number from 0 to 2. A gateway that was killed starts again with the same number.
+   */
+  public int addGateway(int number, String... javaOptions) throws IOException, InterruptedException {
+    int port = Integer.parseInt(port(servers(MASTER).get(0))) + GATEWAY_OFFSET + 3 * number;
+    ProcessBuilder command = command("add-gateway", dir(), "--port=" + port);
+    command.environment().put("ONCEFS_JAVA_OPTS", "-Xmx256m " + String.join(" ", javaOptions));
+    Processes.run(command, Duration.ofMinutes(5));
+    return port;
   }
 
   /** Returns a new client, which is an administrator in a secure cluster. */

@@ -1,0 +1,76 @@
+package io.oncefs.ops.gateway.stream;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.ReadChannel;
+import io.oncefs.ops.gateway.store.Caller;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.regex.Pattern;
+
+/** The file that a stream's path named at one instant, opened for one caller. */
+public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config) {
+  /** Other servers of the protocol begin each stream at an offset of zeros. */
+  private static final Pattern START = Pattern.compile("-1|0+_0+");
+
+  /** The bytes from an offset to the current end. */
+  record Span(StreamOffset start, long length) {}
+
+  public FileInfo info() {
+    return channel.info();
+  }
+
+  OnceFs fs() {
+    return caller.fs();
+  }
+
+  String path() {
+    return info().path();
+  }
+
+  /** Returns the name of one of the caller's writers. On a secure cluster, it names its user. */
+  String writerName(String name) {
+    return caller.secure() ? "@" + caller.user() + "/" + name : name;
+  }
+
+  /** Returns the offset after the last committed byte. */
+  public StreamOffset end() throws IOException {
+    return from("now").start();
+  }
+
+  /** Checks an offset that a client has sent, and returns the bytes after it. */
+  Span from(String offset) throws IOException {
+    long id = info().id();
+    if (offset.equals("now") || START.matcher(offset).matches()) {
+      ReadChannel.Range range = channel.range(0);
+      return new Span(
+          new StreamOffset(
+              id, range.truncations(), offset.equals("now") ? range.length() : range.firstOffset()),
+          range.length());
+    }
+    StreamOffset known = config.inherit(StreamOffset.parse(offset));
+    if (known.file() != id) {
+      throw new StreamError(
+          410, "the offset belongs to another stream, or to an earlier one at this path");
+    }
+    ReadChannel.Range range = channel.range(known.truncations());
+    if (known.truncations() > range.truncations() || known.position() > range.unchangedLength()) {
+      throw new StreamError(410, "the stream was cut below the offset, or never reached it");
+    } else if (known.position() < range.firstOffset()) {
+      throw new StreamError(
+          410, "the bytes at the offset were trimmed; offset -1 reads the remaining ones");
+    }
+    return new Span(new StreamOffset(id, range.truncations(), known.position()), range.length());
+  }
+
+  /** Reads bytes that are known to be committed. */
+  byte[] read(long from, int count) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(count);
+    while (bytes.hasRemaining()) {
+      if (channel.read(bytes, from + bytes.position()) < 0) {
+        throw StreamError.unavailable("the stream was cut while it was read");
+      }
+    }
+    return bytes.array();
+  }
+}

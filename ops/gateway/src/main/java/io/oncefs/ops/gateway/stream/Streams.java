@@ -1,0 +1,175 @@
+package io.oncefs.ops.gateway.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.oncefs.client.FileCondition;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.PreconditionFailed;
+import io.oncefs.client.ReadChannel;
+import io.oncefs.client.ReadOnly;
+import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.runtime.Clock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Finds the files of streams, and applies their expiry. Each request looks its path up, so that no
+ * gateway uses a stream that another has deleted. What belongs to a file is cached briefly.
+ */
+public final class Streams {
+  /** When the stream was last used through a gateway, in milliseconds since the Unix epoch. */
+  private static final String USED = StreamConfig.PREFIX + "used";
+
+  private static final int LOOKUPS_MAX = 4;
+
+  private record Key(Caller caller, long file) {}
+
+  /** What is cached of a file. */
+  private static final class Metadata {
+    final StreamConfig config;
+    volatile long usedMillis;
+
+    /** A count that the file has had; -1 until one is needed. */
+    volatile long truncations = -1;
+
+    Metadata(Map<String, byte[]> attributes, FileInfo file) throws StreamError {
+      this.config = StreamConfig.of(attributes);
+      String used = Objects.toString(StreamConfig.text(attributes, USED), "");
+      this.usedMillis =
+          Math.max(file.createdMillis(), used.matches("[0-9]{1,15}") ? Long.parseLong(used) : 0);
+    }
+
+    long deadlineMillis(FileInfo file) {
+      return file.inSnapshot()
+          ? Long.MAX_VALUE
+          : config.expiry().deadlineMillis(Math.max(usedMillis, file.modifiedMillis()));
+    }
+  }
+
+  private final Clock clock;
+  private final Cache<Key, Metadata> cache =
+      Caffeine.newBuilder()
+          .expireAfterWrite(Duration.ofSeconds(5))
+          .maximumSize(4_096)
+          .executor(Runnable::run)
+          .build();
+
+  public Streams(Clock clock) {
+    this.clock = clock;
+  }
+
+  /**
+   * Opens a stream without counting that as a use.
+   *
+   * @throws NotFound if there is none, or it has expired
+   */
+  public StreamFile open(Caller caller, String path) throws IOException {
+    return open(caller, path, false);
+  }
+
+  private StreamFile open(Caller caller, String path, boolean renew) throws IOException {
+    OnceFs fs = caller.fs();
+    for (int i = 0; i < LOOKUPS_MAX; i++) {
+      ReadChannel channel = fs.channel(path);
+      FileInfo file = channel.info();
+      Key key = new Key(caller, file.id());
+      Metadata known = cache.getIfPresent(key);
+      if (known == null || clock.wallMillis() >= known.deadlineMillis(file)) {
+        known = new Metadata(fs.attributes(path), file);
+        // Attributes are read by path, so they may be those of a newer file.
+        if (fs.channel(path).info().id() != file.id() || !checkExpiry(fs, file, known)) {
+          continue;
+        }
+        cache.put(key, known);
+      }
+      if (renew) {
+        renew(fs, file, known);
+      }
+      return new StreamFile(caller, channel, known.config);
+    }
+    throw StreamError.unavailable("the file at " + path + " keeps changing");
+  }
+
+  /** Opens a stream for a read or an append, which restarts its time to live. */
+  StreamFile use(Caller caller, String path) throws IOException {
+    return open(caller, path, true);
+  }
+
+  /** Deletes the file and throws if it has expired. Returns false if it has changed meanwhile. */
+  private boolean checkExpiry(OnceFs fs, FileInfo file, Metadata known) throws IOException {
+    long now = clock.wallMillis();
+    if (now < known.deadlineMillis(file)) {
+      return true;
+    }
+    // Only the primary knows of recent appends by other clients.
+    FileInfo exact = fs.stat(file.id());
+    if (now < known.deadlineMillis(exact)) {
+      return true;
+    }
+    try {
+      fs.delete(file.path(), false, FileCondition.ifIdAndLength(file.id(), exact.length()));
+    } catch (PreconditionFailed changed) {
+      return false;
+    } catch (PermissionDenied | ReadOnly notThisCaller) {
+      // It stays until a user comes who may delete it.
+    }
+    throw new NotFound("the stream " + file.path() + " has expired");
+  }
+
+  private void renew(OnceFs fs, FileInfo file, Metadata known) throws IOException {
+    long now = clock.wallMillis();
+    long before = known.usedMillis;
+    if (now - before <= known.config.expiry().renewalMillis() || file.inSnapshot()) {
+      return;
+    }
+    // Set first, so that concurrent requests do not all renew it.
+    known.usedMillis = now;
+    try {
+      fs.setAttribute(file.path(), USED, Long.toString(now).getBytes(UTF_8));
+    } catch (PermissionDenied | ReadOnly onlyReads) {
+      // Only a user who may write the file can keep it alive.
+    } catch (OnceFsException failed) {
+      known.usedMillis = before;
+      throw failed;
+    }
+  }
+
+  /** Returns when a stream expires unless it is used again, or {@link Long#MAX_VALUE}. */
+  public long deadlineMillis(StreamFile stream) {
+    Metadata known = cache.getIfPresent(new Key(stream.caller(), stream.info().id()));
+    return known == null
+        ? stream.config().expiry().deadlineMillis(clock.wallMillis())
+        : known.deadlineMillis(stream.info());
+  }
+
+  /**
+   * Returns an offset for the bytes that are appended from now on. Its number of truncations may be
+   * a few seconds old, which can only make a later read fail.
+   */
+  StreamOffset appendOffset(StreamFile stream) throws IOException {
+    Metadata known = cache.getIfPresent(new Key(stream.caller(), stream.info().id()));
+    long truncations = known == null ? -1 : known.truncations;
+    if (truncations < 0) {
+      truncations = stream.end().truncations();
+      if (known != null) {
+        known.truncations = truncations;
+      }
+    }
+    return new StreamOffset(stream.info().id(), truncations, 0);
+  }
+
+  /** Moves a stream to the trash, and returns the id of its file. */
+  public long delete(Caller caller, String path) throws IOException {
+    long id = open(caller, path).info().id();
+    caller.fs().delete(path, false, FileCondition.ifId(id));
+    return id;
+  }
+}

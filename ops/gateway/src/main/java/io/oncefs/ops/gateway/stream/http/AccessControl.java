@@ -1,0 +1,98 @@
+package io.oncefs.ops.gateway.stream.http;
+
+import io.oncefs.ops.gateway.protocol.Callers;
+import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.stream.StreamError;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.wire.security.Audit;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.server.Request;
+
+/** Decides as which user a request runs, and whether web pages may send it. */
+final class AccessControl {
+  private static final Pattern BEARER = Pattern.compile("(?i)bearer +([!-~]{1,8192})");
+
+  private static final String REQUEST_HEADERS =
+      "Authorization, Content-Type, If-None-Match, Producer-Id, Producer-Epoch, Producer-Seq,"
+          + " Stream-Seq, Stream-Closed, Stream-TTL, Stream-Expires-At, Stream-Forked-From,"
+          + " Stream-Fork-Offset, Stream-Fork-Sub-Offset";
+
+  private final Callers callers;
+  private final Audit audit;
+
+  AccessControl(Callers callers, Audit audit) {
+    this.callers = callers;
+    this.audit = audit;
+  }
+
+  /** Answers a preflight request. A browser goes on only if the answer allows its origin. */
+  void preflight(Exchange exchange) throws IOException {
+    if (!callers.areAnonymous()) {
+      allowPages(exchange);
+    }
+    exchange
+        .header("Access-Control-Allow-Methods", StreamHandler.METHODS)
+        .header("Access-Control-Allow-Headers", REQUEST_HEADERS)
+        .header("Access-Control-Max-Age", 600)
+        .send(204);
+  }
+
+  /** Any page may ask, because it must present a token, which browsers never add by themselves. */
+  private static void allowPages(Exchange exchange) {
+    exchange
+        .header("Access-Control-Allow-Origin", "*")
+        .header("Access-Control-Expose-Headers", "*");
+  }
+
+  /** Returns the caller, which stays usable until the response is complete. */
+  Caller authenticate(Exchange exchange) throws IOException {
+    Caller caller = callers.areAnonymous() ? anonymous(exchange) : byToken(exchange);
+    Request.addCompletionListener(exchange.http, failure -> callers.release(caller));
+    return caller;
+  }
+
+  private Caller anonymous(Exchange exchange) throws StreamError {
+    if (exchange.http.getHeaders().contains("Origin")) {
+      throw deny(exchange, 403, "without access keys, the gateway refuses requests from web pages");
+    } else if (!Callers.isLocalName(Request.getServerName(exchange.http))) {
+      throw deny(
+          exchange,
+          403,
+          "without access keys, address the gateway as localhost or by its IP address");
+    }
+    return callers.acquire(null);
+  }
+
+  private Caller byToken(Exchange exchange) throws IOException {
+    allowPages(exchange);
+    Matcher header = BEARER.matcher(Objects.toString(exchange.request.header("Authorization"), ""));
+    if (!header.matches()) {
+      throw unauthorized(
+          exchange,
+          "send a token or an access key: `Authorization: Bearer TOKEN` or `Authorization: Bearer"
+              + " KEY_ID:SECRET`");
+    }
+    exchange.bearer = header.group(1);
+    return callers
+        .authenticate(header.group(1))
+        .orElseThrow(() -> unauthorized(exchange, "the token or access key is not valid"));
+  }
+
+  private StreamError unauthorized(Exchange exchange, String message) {
+    return deny(exchange, 401, message).with("WWW-Authenticate", "Bearer");
+  }
+
+  private StreamError deny(Exchange exchange, int status, String message) {
+    Request http = exchange.http;
+    audit.denial(
+        new CallContext("anonymous", Set.of()).from(Request.getRemoteAddr(http)),
+        http.getMethod(),
+        String.valueOf(http.getHttpURI().getPath()),
+        message);
+    return new StreamError(status, message);
+  }
+}

@@ -1,0 +1,160 @@
+package io.oncefs.ops.gateway.stream.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.OnceFsException;
+import io.oncefs.common.Printable;
+import io.oncefs.ops.gateway.stream.MemoryBudget;
+import io.oncefs.ops.gateway.stream.StreamError;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One request and its response. It is used by one thread at a time, and answered once. */
+final class Exchange {
+  static final String NEXT_OFFSET = "Stream-Next-Offset";
+  static final String CLOSED = "Stream-Closed";
+  static final String TTL = "Stream-TTL";
+  static final String EXPIRES_AT = "Stream-Expires-At";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
+  /** Work that may wait for the cluster. */
+  interface Step {
+    void run() throws IOException;
+  }
+
+  final Request http;
+  final StreamRequest request;
+  final Response response;
+  final Callback callback;
+  final MemoryBudget.Share memory;
+
+  /** The label of the request in metrics. */
+  volatile String operation = "StreamOther";
+
+  /** The credentials of the request, if it needs any. */
+  @Nullable String bearer;
+
+  private final Executor workers;
+  private boolean bodyRead;
+
+  Exchange(
+      Request http,
+      Response response,
+      Callback callback,
+      String root,
+      MemoryBudget.Share memory,
+      Executor workers) {
+    this.http = http;
+    this.request = new StreamRequest(http, root);
+    this.response = response;
+    this.callback = callback;
+    this.memory = memory;
+    this.workers = workers;
+    protect(response.getHeaders());
+  }
+
+  /** Keeps a browser from running or embedding a response, whatever its content type is. */
+  static void protect(HttpFields.Mutable headers) {
+    headers.put("X-Content-Type-Options", "nosniff");
+    headers.put("Content-Security-Policy", "sandbox; default-src 'none'");
+    headers.put("Cross-Origin-Resource-Policy", "same-origin");
+    headers.put("Cache-Control", "no-store");
+  }
+
+  /** Runs a step on a worker, and answers its failure. */
+  void dispatch(Step step) {
+    try {
+      workers.execute(() -> run(step));
+    } catch (RejectedExecutionException busy) {
+      fail(StreamError.unavailable("the gateway is overloaded or stopping"));
+    }
+  }
+
+  /** Runs a step on this thread, and answers its failure. */
+  void run(Step step) {
+    try {
+      step.run();
+    } catch (StreamError refused) {
+      fail(refused);
+    } catch (OnceFsException failed) {
+      fail(StreamError.of(failed));
+    } catch (IOException | RuntimeException defect) {
+      LOG.error("a stream request failed", defect);
+      fail(new StreamError(500, "the request failed; the gateway's log says why"));
+    }
+  }
+
+  /** Reads the body, and then runs a step on a worker. It must be called on a worker. */
+  void withBody(Function<byte[], Step> step) {
+    bodyRead = true;
+    CompletableFuture<byte[]> body = BodyReader.read(http, memory, null);
+    Consumer<Step> runner = body.isDone() ? this::run : this::dispatch;
+    var unused =
+        body.whenComplete(
+            (bytes, refusal) -> {
+              if (refusal instanceof StreamError error) {
+                fail(error);
+              } else {
+                runner.accept(step.apply(bytes));
+              }
+            });
+  }
+
+  Exchange header(String name, @Nullable Object value) {
+    if (value != null) {
+      response.getHeaders().put(name, value.toString());
+    }
+    return this;
+  }
+
+  /** Sets a header to true, or leaves it out. */
+  Exchange flag(String name, boolean value) {
+    return header(name, value ? "true" : null);
+  }
+
+  void send(int status) {
+    response.setStatus(status);
+    callback.succeeded();
+  }
+
+  void send(int status, byte[] body) {
+    memory.hold(body.length);
+    response.setStatus(status);
+    response.write(true, ByteBuffer.wrap(body), callback);
+  }
+
+  /** Answers with an error. A response that has begun just ends, and its client asks again. */
+  void fail(StreamError error) {
+    if (response.isCommitted()) {
+      callback.succeeded();
+    } else if (!bodyRead) {
+      bodyRead = true;
+      var unused = BodyReader.read(http, memory, error).whenComplete((none, same) -> fail(error));
+    } else {
+      String message = Printable.of(String.valueOf(error.getMessage()));
+      if (error.status() >= 500) {
+        LOG.warn(
+            "{} {}: {}",
+            http.getMethod(),
+            Printable.of(String.valueOf(http.getHttpURI().getPath())),
+            message);
+      }
+      error.headers().forEach(this::header);
+      header("Content-Type", "text/plain; charset=utf-8")
+          .send(error.status(), (message + "\n").getBytes(UTF_8));
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.oncefs.ops.gateway.stream.http;
+
+import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.stream.SharedTails;
+import io.oncefs.ops.gateway.stream.StreamError;
+import io.oncefs.ops.gateway.stream.StreamFile;
+import io.oncefs.ops.gateway.stream.StreamReads;
+import io.oncefs.runtime.Host;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import org.eclipse.jetty.server.Request;
+
+/** Answers GET requests, and limits the number of live ones. */
+final class ReadEndpoint {
+  private static final int LIVE_READERS_MAX = 4_096;
+
+  /** Shorter than the idle timeout of connections, here and in most proxies. */
+  private static final Duration EVENTS_LIFETIME = Duration.ofSeconds(50);
+
+  private final StreamReads reads;
+  private final SharedTails tails;
+  private final Host host;
+  private final Duration longPollTimeout;
+  private final Semaphore places = new Semaphore(LIVE_READERS_MAX);
+  private final Set<LiveRead> live = ConcurrentHashMap.newKeySet();
+  private volatile boolean stopping;
+
+  ReadEndpoint(StreamReads reads, SharedTails tails, Host host, Duration longPollTimeout) {
+    this.reads = reads;
+    this.tails = tails;
+    this.host = host;
+    this.longPollTimeout = Collections.min(List.of(longPollTimeout, EVENTS_LIFETIME));
+  }
+
+  int liveReaders() {
+    return live.size();
+  }
+
+  void get(Exchange exchange, Caller caller) throws IOException {
+    StreamRequest request = exchange.request;
+    String mode = request.parameter("live");
+    String offset = request.parameter("offset");
+    if (mode == null) {
+      exchange.operation = "StreamRead";
+      StreamReads.Result result =
+          reads.read(
+              caller, request.path(), Objects.toString(offset, "-1"), false, exchange.memory);
+      PieceResponses.send(exchange, result.stream().config().type(), result.piece());
+      return;
+    } else if (offset == null || !(mode.equals("sse") || mode.equals("long-poll"))) {
+      throw StreamError.badRequest("a live read needs an offset, and live=long-poll or live=sse");
+    }
+    boolean events = mode.equals("sse");
+    exchange.operation = events ? "StreamEvents" : "StreamLongPoll";
+    if (!places.tryAcquire()) {
+      throw new StreamError(
+              429, "the gateway has " + LIVE_READERS_MAX + " live readers; use another one")
+          .with("Retry-After", 1);
+    }
+    Request.addCompletionListener(exchange.http, failure -> places.release());
+    long cursor = PieceResponses.cursorAfter(request.parameter("cursor"), host);
+    StreamReads.Result first = reads.read(caller, request.path(), offset, events, exchange.memory);
+    LiveRead reader = new LiveRead(exchange, first, events, cursor, reads, tails);
+    live.add(reader);
+    Request.addCompletionListener(exchange.http, failure -> live.remove(reader));
+    if (stopping) {
+      reader.expire();
+    }
+    reader.start(lifetime(first.stream(), events ? EVENTS_LIFETIME : longPollTimeout));
+  }
+
+  /** A reader must come back before the stream's time to live ends, which that restarts. */
+  private static Duration lifetime(StreamFile stream, Duration usual) {
+    Long ttl = stream.config().expiry().ttlSeconds();
+    return ttl == null ? usual : Duration.ofMillis(Math.min(usual.toMillis(), ttl * 500));
+  }
+
+  /** Ends the live responses, so that their clients go to another gateway. */
+  void stop() {
+    stopping = true;
+    live.forEach(LiveRead::expire);
+  }
+}

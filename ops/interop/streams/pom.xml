@@ -1,0 +1,36 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.oncefs</groupId>
+    <artifactId>oncefs-interop</artifactId>
+    <version>${revision}</version>
+  </parent>
+
+  <artifactId>oncefs-interop-streams</artifactId>
+  <name>OnceFS with stream clients</name>
+  <description>Runs the conformance suite and the clients of the Durable Streams protocol against the gateway.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-interop-cluster</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -18,7 +18,10 @@ import io.oncefs.ops.security.SecureCluster;
 import io.oncefs.permissions.Operation.Account;
 import io.oncefs.permissions.PermissionCheck;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,6 +31,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -49,9 +54,11 @@ class GatewayPermissionsTest {
 
   private static final Map<Account, S3Client> CLIENTS = new HashMap<>();
 
+  private static Gateway gateway;
+
   @BeforeAll
   static void start() throws Exception {
-    Gateway gateway = SdkClients.startGateway(CLUSTER);
+    gateway = SdkClients.startGateway(CLUSTER);
     for (Account user : Account.USERS) {
       AccessKey key = new AccessKeys(CLUSTER.admin).create(user.name(), user.groups());
       CLIENTS.put(user, SdkClients.secure(CLUSTER, gateway, key));
@@ -62,6 +69,89 @@ class GatewayPermissionsTest {
   void randomOperationsAgreeWithTheManual() throws IOException {
     ClientDriver client = new ClientDriver(CLUSTER);
     PermissionCheck.run("model", new S3Driver(CLIENTS::get, client), client);
+  }
+
+  private static StreamClient streamClient() throws Exception {
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(null, SdkClients.trust(CLUSTER).getTrustManagers(), null);
+    return new StreamClient(
+        HttpClient.newBuilder().sslContext(tls).build(), gateway.streamsEndpoint(), null);
+  }
+
+  @Test
+  void streamRequestsFollowTheModeOfTheirFile() throws Exception {
+    String text = "Content-Type: text/plain";
+    AccessKey key = new AccessKeys(CLUSTER.admin).create("olga", List.of("team"));
+    StreamClient owner = streamClient().as(key.id() + ":" + key.secret());
+    List<StreamClient> users =
+        List.of(
+            owner,
+            owner.as(new AccessKeys(CLUSTER.admin).create("gus", List.of("team")).token()),
+            owner.as(new AccessKeys(CLUSTER.admin).create("otto", List.of()).token()));
+    CLUSTER.give("/modes", "olga", SecureCluster.mode("755"));
+    CLUSTER.admin.chown("/modes", "", "team");
+    CLUSTER.give("/forks", "olga", SecureCluster.mode("777"));
+    Random random = new Random(1);
+    for (int file = 0; file < 8; file++) {
+      String path = "/modes/" + file;
+      int mode = file == 0 ? SecureCluster.mode("666") : random.nextInt(512);
+      assertEquals(201, owner.status("PUT", path, "-", text));
+      CLUSTER.admin.chmod(path, mode);
+      int length = 1;
+      for (int i = 0; i < users.size(); i++) {
+        StreamClient user = users.get(i);
+        int rights = mode >> (6 - 3 * i);
+        boolean reads = (rights & 4) != 0;
+        boolean writes = (rights & 2) != 0;
+        String what = "user " + i + ", mode " + Integer.toOctalString(mode);
+        assertEquals(
+            reads ? 200 : 403, user.status("GET", path + "?offset=-1&live=long-poll", ""), what);
+        assertEquals(reads ? 200 : 403, user.status("HEAD", path, ""), what);
+        assertEquals(
+            reads ? 201 : 403,
+            user.status("PUT", "/forks/" + file + "-" + i, "", "Stream-Forked-From: " + path),
+            what);
+        // The owner has read the stream's settings while it was allowed to.
+        if (i > 0 || reads == writes) {
+          assertEquals(reads && writes ? 204 : 403, user.status("POST", path, "x", text), what);
+          // All users send the same numbers, and none of them is taken for a duplicate.
+          assertEquals(
+              reads && writes ? 200 : 403,
+              user.status(
+                  "POST", path, "y", StreamClient.producer("p", 0, 0, text, "Stream-Seq: 1")),
+              what);
+          length += reads && writes ? 2 : 0;
+        }
+      }
+      assertEquals(403, users.get(1).status("DELETE", path, ""));
+      assertEquals(length, CLUSTER.admin.length(path));
+    }
+  }
+
+  @Test
+  void aStreamRequestNeedsValidCredentials() throws Exception {
+    AccessKey key = new AccessKeys(CLUSTER.admin).create("vera", List.of());
+    StreamClient nobody = streamClient();
+    assertEquals(401, nobody.get("/missing").statusCode());
+    for (String wrong :
+        List.of(
+            "nonsense",
+            "a.b.c",
+            key.id(),
+            key.id() + ":",
+            key.id() + ":" + key.secret() + "x",
+            key.token().substring(0, key.token().length() - 4) + "0000")) {
+      assertEquals(401, nobody.as(wrong).get("/missing").statusCode(), wrong);
+    }
+    StreamClient vera = nobody.as(key.token());
+    HttpResponse<String> fromPage =
+        vera.send("GET", "/missing", "", "Origin: https://site.example");
+    assertEquals(404, fromPage.statusCode());
+    assertEquals("*", StreamClient.header(fromPage, "Access-Control-Allow-Origin"));
+    new AccessKeys(CLUSTER.admin).revoke(key.id());
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Set.of(401, 403).contains(vera.get("/missing").statusCode()));
   }
 
   /** A small object is published by one request, and a large one from the staging directory. */

@@ -49,8 +49,8 @@ final class SdkClients {
     return cluster.keep(startGateway(cluster.servers.masters(), tls));
   }
 
-  /** Returns a client that trusts a cluster's CA, and is closed with the cluster. */
-  static S3Client secure(SecureCluster cluster, Gateway gateway, AccessKey key) throws Exception {
+  /** Returns trust managers for a cluster's CA. */
+  static TrustManagerFactory trust(SecureCluster cluster) throws Exception {
     KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
     authorities.load(null, null);
     authorities.setCertificateEntry(
@@ -58,6 +58,12 @@ final class SdkClients {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     trust.init(authorities);
+    return trust;
+  }
+
+  /** Returns a client that trusts a cluster's CA, and is closed with the cluster. */
+  static S3Client secure(SecureCluster cluster, Gateway gateway, AccessKey key) throws Exception {
+    TrustManagerFactory trust = trust(cluster);
     return cluster.keep(
         at(S3Client.builder(), gateway, key)
             .httpClientBuilder(

@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 public final class LiveCluster implements AutoCloseable {
   private static final Pattern MASTER = Pattern.compile("master-\\d+");
   private static final Pattern CHUNKSERVER = Pattern.compile("chunkserver-\\d+");
-  private static final int PORTS = 50; private static final int GATEWAY_OFFSET = 40;
+  private static final int PORTS = 50;
+  private static final int GATEWAY_OFFSET = 40;
   private static final List<FileLock> RESERVATIONS = new ArrayList<>();
 
   private final Path directory;
@@ -165,7 +166,8 @@ public final class LiveCluster implements AutoCloseable {
    *
    * @param number from 0 to 2. A gateway that was killed starts again with the same number.
    */
-  public int addGateway(int number, String... javaOptions) throws IOException, InterruptedException {
+  public int addGateway(int number, String... javaOptions)
+      throws IOException, InterruptedException {
     int port = Integer.parseInt(port(servers(MASTER).get(0))) + GATEWAY_OFFSET + 3 * number;
     ProcessBuilder command = command("add-gateway", dir(), "--port=" + port);
     command.environment().put("ONCEFS_JAVA_OPTS", "-Xmx256m " + String.join(" ", javaOptions));

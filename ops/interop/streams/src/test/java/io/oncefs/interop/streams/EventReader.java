@@ -1,20 +1,21 @@
 package io.oncefs.interop.streams;
 
-import java.net.Socket;
-import java.net.InetSocketAddress;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.ArrayList;
-import java.util.regex.Matcher;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.BufferedReader;
-import java.io.InputStreamReader;
 import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads the server-sent events of a stream from a socket of its own. */
 final class EventReader implements AutoCloseable {
@@ -31,7 +32,10 @@ final class EventReader implements AutoCloseable {
     socket.setReceiveBufferSize(16 << 10);
     socket.setSoTimeout(120_000);
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-    socket.getOutputStream().write(("GET " + path + "?live=sse&offset=" + offset + " HTTP/1.0\r\n\r\n").getBytes(UTF_8));
+    socket
+        .getOutputStream()
+        .write(
+            ("GET " + path + "?live=sse&offset=" + offset + " HTTP/1.0\r\n\r\n").getBytes(UTF_8));
     in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
   }
 

@@ -1,41 +1,47 @@
 package io.oncefs.interop.streams;
 
-import java.nio.file.Files;
-import java.time.Duration;
-import io.oncefs.interop.cluster.LiveCluster;
-import io.oncefs.client.OnceFs;
-import org.junit.jupiter.api.AfterAll;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.stream.Collectors;
-import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
-import io.oncefs.interop.cluster.Checkout;
-import java.util.List;
-import java.io.InputStream;
-import org.junit.jupiter.api.BeforeAll;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.interop.cluster.Checkout;
+import io.oncefs.interop.cluster.LiveCluster;
 import io.oncefs.interop.cluster.Processes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The protocol's conformance suite, its JavaScript client, and the examples of the manual. */
 class StreamClientsTest {
-  private static final Path JAVASCRIPT = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"), "oncefs/streams-javascript");
+  private static final Path JAVASCRIPT =
+      Path.of(
+          System.getenv()
+              .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
+          "oncefs/streams-javascript");
 
   /** These expect a deleted source to linger while it has forks. */
-  private static final Set<String> SOFT_DELETION = Set.of(
-      "should soft-delete source while fork exists — fork still reads",
-      "should block re-creation of soft-deleted source (PUT returns 409)",
-      "should return 410 for GET on soft-deleted source",
-      "should return 410 for POST on soft-deleted source",
-      "should return 410 for DELETE on soft-deleted source",
-      "should return 409 for fork from soft-deleted source",
-      "should cascade GC when last fork is deleted",
-      "should cascade GC through three levels",
-      "should preserve data when deleting middle of chain");
+  private static final Set<String> SOFT_DELETION =
+      Set.of(
+          "should soft-delete source while fork exists — fork still reads",
+          "should block re-creation of soft-deleted source (PUT returns 409)",
+          "should return 410 for GET on soft-deleted source",
+          "should return 410 for POST on soft-deleted source",
+          "should return 410 for DELETE on soft-deleted source",
+          "should return 409 for fork from soft-deleted source",
+          "should cascade GC when last fork is deleted",
+          "should cascade GC through three levels",
+          "should preserve data when deleting middle of chain");
 
   @TempDir private static Path work;
   private static LiveCluster cluster;
@@ -44,14 +50,21 @@ class StreamClientsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    assertTrue(Files.isDirectory(JAVASCRIPT), "the suite is not in " + JAVASCRIPT + "; see .ci/run");
+    assertTrue(
+        Files.isDirectory(JAVASCRIPT), "the suite is not in " + JAVASCRIPT + "; see .ci/run");
     cluster = LiveCluster.startSmall(false);
     fs = cluster.client();
-    endpoint = "http://127.0.0.1:" + (cluster.addGateway(0, "-XX:TieredStopAtLevel=1", "-Doncefs.gateway.long-poll-timeout=2s") + 1);
+    endpoint =
+        "http://127.0.0.1:"
+            + (cluster.addGateway(
+                    0, "-XX:TieredStopAtLevel=1", "-Doncefs.gateway.long-poll-timeout=2s")
+                + 1);
     // Node.js looks for modules beside the script.
     Files.createSymbolicLink(work.resolve("node_modules"), JAVASCRIPT.resolve("node_modules"));
     for (String script : List.of("conformance.test.mjs", "client.mjs")) {
-      Files.copy(Checkout.root().resolve("ops/interop/streams/src/test/javascript").resolve(script), work.resolve(script));
+      Files.copy(
+          Checkout.root().resolve("ops/interop/streams/src/test/javascript").resolve(script),
+          work.resolve(script));
     }
   }
 
@@ -63,11 +76,22 @@ class StreamClientsTest {
   }
 
   private static String shell(String script) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder("/bin/bash", "-euc", script).directory(work.toFile());
+    ProcessBuilder builder =
+        new ProcessBuilder("/bin/bash", "-euc", script).directory(work.toFile());
     builder.environment().clear();
-    builder.environment().putAll(Map.of(
-        "PATH", JAVASCRIPT.resolve("bin") + ":" + JAVASCRIPT.resolveSibling("s3-clients/bin") + ":/usr/bin:/bin",
-        "HOME", work.toString(), "STREAMS_URL", endpoint));
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "PATH",
+                JAVASCRIPT.resolve("bin")
+                    + ":"
+                    + JAVASCRIPT.resolveSibling("s3-clients/bin")
+                    + ":/usr/bin:/bin",
+                "HOME",
+                work.toString(),
+                "STREAMS_URL",
+                endpoint));
     return Processes.run(builder, Duration.ofMinutes(20));
   }
 
@@ -84,10 +108,18 @@ class StreamClientsTest {
   @Test
   void theConformanceSuitePassesExceptForSoftDeletion() throws Exception {
     // Some tests allow a request only half a second, which a busy machine can miss.
-    String report = shell("node_modules/.bin/vitest run --no-cache --reporter=tap-flat --testTimeout=60000 --retry=3 || true");
-    List<String> passed = report.lines().filter(line -> line.startsWith("ok ") && !line.contains("# SKIP")).toList();
-    Set<String> failed = report.lines().filter(line -> line.startsWith("not ok "))
-        .map(line -> line.substring(line.lastIndexOf(" > ") + 3).replaceFirst(" # time=.*", "")).collect(Collectors.toSet());
+    String report =
+        shell(
+            "node_modules/.bin/vitest run --no-cache --reporter=tap-flat --testTimeout=60000"
+                + " --retry=3 || true");
+    List<String> passed =
+        report.lines().filter(line -> line.startsWith("ok ") && !line.contains("# SKIP")).toList();
+    Set<String> failed =
+        report
+            .lines()
+            .filter(line -> line.startsWith("not ok "))
+            .map(line -> line.substring(line.lastIndexOf(" > ") + 3).replaceFirst(" # time=.*", ""))
+            .collect(Collectors.toSet());
     assertEquals(SOFT_DELETION, failed, () -> report.replaceAll("(?m)^ok .*\n", ""));
     long forks = passed.stream().filter(line -> line.contains("> Fork - ")).count();
     assertEquals(List.of(250L, 73L), List.of(passed.size() - forks, forks));

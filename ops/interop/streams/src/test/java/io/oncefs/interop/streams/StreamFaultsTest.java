@@ -1,34 +1,36 @@
 package io.oncefs.interop.streams;
 
-import org.junit.jupiter.api.Tag;
-import java.net.Socket;
-import java.util.concurrent.ExecutorService;
-import java.util.stream.IntStream;
-import java.net.InetAddress;
-import java.net.URI;
-import java.util.regex.Pattern;
-import java.util.Random;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import java.util.Set;
-import io.oncefs.client.OnceFs;
-import io.oncefs.interop.cluster.LiveCluster;
-import org.junit.jupiter.api.AfterAll;
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.List;
-import java.io.InputStream;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.regex.Matcher;
-import java.io.OutputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.net.HttpURLConnection;
-import java.util.concurrent.Future;
-import java.util.concurrent.Executors;
 
-/** Producers and readers of two gateways with 256 MiB of heap, under faults and in large numbers. */
+import io.oncefs.client.OnceFs;
+import io.oncefs.interop.cluster.LiveCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Producers and readers of two gateways with 256 MiB of heap, under faults and in large numbers.
+ */
 @Tag("full")
 class StreamFaultsTest {
   private static final int PRODUCERS = 16;
@@ -57,7 +59,9 @@ class StreamFaultsTest {
   /** Returns the status, or 0 after a connection error. */
   private static int send(int port, String method, String path, String body, String... headers) {
     try {
-      HttpURLConnection http = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+      HttpURLConnection http =
+          (HttpURLConnection)
+              URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
       http.setRequestMethod(method);
       for (int i = 0; i < headers.length; i += 2) {
         http.setRequestProperty(headers[i], headers[i + 1]);
@@ -73,12 +77,22 @@ class StreamFaultsTest {
   }
 
   private static String[] producer(int id, int epoch, int seq) {
-    return new String[] {"Content-Type", JSON, "Producer-Id", "p" + id, "Producer-Epoch", "" + epoch, "Producer-Seq", "" + seq};
+    return new String[] {
+      "Content-Type",
+      JSON,
+      "Producer-Id",
+      "p" + id,
+      "Producer-Epoch",
+      "" + epoch,
+      "Producer-Seq",
+      "" + seq
+    };
   }
 
   /** Sends a request, and closes the connection before the answer. */
   private static void sendAndHangUp(int port, String path, String body, String[] headers) {
-    StringBuilder request = new StringBuilder("POST " + path + " HTTP/1.0\r\nContent-Length: " + body.length());
+    StringBuilder request =
+        new StringBuilder("POST " + path + " HTTP/1.0\r\nContent-Length: " + body.length());
     for (int i = 0; i < headers.length; i += 2) {
       request.append("\r\n").append(headers[i]).append(": ").append(headers[i + 1]);
     }
@@ -90,7 +104,8 @@ class StreamFaultsTest {
   }
 
   /** Appends a producer's records in two epochs, and returns how many answers were duplicates. */
-  private static int produce(int id, String path, AtomicInteger stored) throws InterruptedException {
+  private static int produce(int id, String path, AtomicInteger stored)
+      throws InterruptedException {
     Random random = new Random(id);
     int duplicates = 0;
     int next = 0;
@@ -98,7 +113,11 @@ class StreamFaultsTest {
       int end = RECORDS_EACH * (epoch + 1) / 2;
       for (int seq = 0; next < end; seq++) {
         int count = Math.min(end - next, 1 + random.nextInt(9));
-        String body = IntStream.range(next, next + count).mapToObj(n -> "\"" + id + "-" + n + "\"").toList().toString();
+        String body =
+            IntStream.range(next, next + count)
+                .mapToObj(n -> "\"" + id + "-" + n + "\"")
+                .toList()
+                .toString();
         if (random.nextInt(20) == 0) {
           sendAndHangUp(PORTS[random.nextInt(2)], path, body, producer(id, epoch, seq));
         }
@@ -125,7 +144,10 @@ class StreamFaultsTest {
       try (EventReader reader = new EventReader(PORTS[random.nextInt(2)], path, offset)) {
         for (int left = random.nextInt(200); left >= 0; left--) {
           EventReader.Event event = reader.next();
-          Pattern.compile("\"[^\"]*\"").matcher(event.data()).results().forEach(each -> records.add(each.group()));
+          Pattern.compile("\"[^\"]*\"")
+              .matcher(event.data())
+              .results()
+              .forEach(each -> records.add(each.group()));
           offset = event.offset();
           if (event.closed()) {
             return records;
@@ -145,16 +167,17 @@ class StreamFaultsTest {
     try {
       AtomicInteger stored = new AtomicInteger();
       Future<List<String>> followed = threads.submit(() -> follow(path));
-      List<Future<Integer>> producers = IntStream.range(0, PRODUCERS).mapToObj(id -> threads.submit(() -> produce(id, path, stored))).toList();
+      List<Future<Integer>> producers =
+          IntStream.range(0, PRODUCERS)
+              .mapToObj(id -> threads.submit(() -> produce(id, path, stored)))
+              .toList();
 
       awaitRecords(stored, 15_000, producers);
       cluster.kill("gateway-" + (PORTS[0] - 1));
       cluster.addGateway(0, "-XX:TieredStopAtLevel=1");
       awaitRecords(stored, 45_000, producers);
-      String primary = cluster.oncefs("chunks", path, "--output=json");
-      Matcher port = Pattern.compile("(?s).*\"primary\" *: *\"[^\"]*:(\\d+)\".*").matcher(primary);
-      assertTrue(port.matches(), primary);
-      cluster.kill("chunkserver-" + port.group(1));
+      String primary = fs.locations(path, fs.length(path) - 1, 1).get(0).servers().get(0);
+      cluster.kill("chunkserver-" + primary.substring(primary.indexOf(':') + 1));
       awaitRecords(stored, 70_000, producers);
       cluster.kill(cluster.leader());
       assertTrue(stored.get() < PRODUCERS * RECORDS_EACH, "the last fault came too late");
@@ -177,14 +200,16 @@ class StreamFaultsTest {
       }
       assertEquals(PRODUCERS * RECORDS_EACH, lines.size());
       assertTrue(lines.equals(followed.get()), "the reader saw other records than the file has");
-      System.out.println(lines.size() + " records are stored once; " + duplicates + " retries were duplicates");
+      System.out.println(
+          lines.size() + " records are stored once; " + duplicates + " retries were duplicates");
     } finally {
       threads.shutdownNow();
       cluster.restartKilled();
     }
   }
 
-  private static void awaitRecords(AtomicInteger stored, int count, List<Future<Integer>> producers) throws Exception {
+  private static void awaitRecords(AtomicInteger stored, int count, List<Future<Integer>> producers)
+      throws Exception {
     while (stored.get() < count) {
       for (Future<Integer> each : producers) {
         if (each.isDone()) {
@@ -200,7 +225,8 @@ class StreamFaultsTest {
     int port = PORTS[1];
     String[] text = {"Content-Type", "text/plain"};
     // 1,500 readers share a stream, and 500 have their own.
-    List<String> paths = IntStream.range(0, 2_000).mapToObj(i -> "/readers/" + Math.max(0, i - 1_499)).toList();
+    List<String> paths =
+        IntStream.range(0, 2_000).mapToObj(i -> "/readers/" + Math.max(0, i - 1_499)).toList();
     for (String path : Set.copyOf(paths)) {
       assertEquals(201, send(port, "PUT", path, "", text));
     }
@@ -225,7 +251,9 @@ class StreamFaultsTest {
       }
       for (int round = 0; round < 3; round++) {
         String message = "round " + round;
-        assertTrue(Set.copyOf(paths).parallelStream().allMatch(path -> send(port, "POST", path, message, text) == 204));
+        assertTrue(
+            Set.copyOf(paths).parallelStream()
+                .allMatch(path -> send(port, "POST", path, message, text) == 204));
         for (EventReader each : readers) {
           assertEquals(message, each.next().data());
         }

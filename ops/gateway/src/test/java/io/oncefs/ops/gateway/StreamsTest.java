@@ -1,0 +1,363 @@
+package io.oncefs.ops.gateway;
+
+import static io.oncefs.ops.gateway.StreamClient.header;
+import static io.oncefs.ops.gateway.StreamClient.offsetOf;
+import static io.oncefs.ops.gateway.StreamClient.producer;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.QuotaInfo;
+import io.oncefs.common.Limits;
+import io.oncefs.common.config.TlsSettings;
+import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.s3.Gateway;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Streams through two gateways of a plaintext cluster, beside the Java client. */
+class StreamsTest {
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+
+  private static final String TEXT = "Content-Type: text/plain";
+  private static final String JSON = "Content-Type: application/json";
+  private static final String CLOSE = "Stream-Closed: true";
+
+  private static final List<Gateway> GATEWAYS = new ArrayList<>();
+  private static StreamClient a;
+  private static StreamClient b;
+  private static OnceFs fs;
+
+  @BeforeAll
+  static void start() throws Exception {
+    fs = CLUSTER.fs();
+    for (int i = 0; i < 2; i++) {
+      GATEWAYS.add(SdkClients.startGateway(CLUSTER.masters(), TlsSettings.PLAINTEXT));
+    }
+    a = new StreamClient(GATEWAYS.get(0));
+    b = new StreamClient(GATEWAYS.get(1));
+  }
+
+  @AfterAll
+  static void stop() {
+    GATEWAYS.forEach(Gateway::close);
+  }
+
+  /** One stream as the protocol describes it. */
+  private static final class Model {
+    final StringBuilder content = new StringBuilder();
+    final Map<String, int[]> producers = new HashMap<>();
+
+    /** The position of each offset that is still valid. */
+    final Map<String, Integer> offsets = new HashMap<>();
+
+    String lastSeq = "";
+    boolean closed;
+
+    /** Applies an append, and returns its status. The id and the Stream-Seq may be null. */
+    int append(String id, int epoch, int seq, String streamSeq, String body, boolean close) {
+      int[] last = id == null ? null : producers.get(id);
+      if (last != null && epoch < last[0]) {
+        return 403;
+      } else if (last != null && epoch == last[0] && seq <= last[1]) {
+        closed |= close;
+        return 204;
+      } else if (closed) {
+        return 409;
+      } else if (id != null && seq != (last != null && epoch == last[0] ? last[1] + 1 : 0)) {
+        return last != null && epoch > last[0] ? 400 : 409;
+      } else if (streamSeq != null && streamSeq.compareTo(lastSeq) <= 0) {
+        return 409;
+      }
+      lastSeq = streamSeq == null ? lastSeq : streamSeq;
+      producers.put(id, new int[] {epoch, seq});
+      content.append(body);
+      closed = close;
+      return id == null ? 204 : 200;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void randomRequestsAgreeWithTheModel(int seed) throws Exception {
+    Random random = new Random(seed);
+    String path = "/model/" + seed;
+    List<String> offsets = new ArrayList<>();
+    Set<Integer> statuses = new TreeSet<>();
+    Model model = new Model();
+    assertEquals(201, a.status("PUT", path, "", TEXT));
+    for (int step = 0; step < 200; step++) {
+      StreamClient gateway = random.nextBoolean() ? a : b;
+      int choice = random.nextInt(100);
+      if (choice < 55) {
+        statuses.add(appendAtRandom(gateway, path, model, random, step));
+      } else if (choice < 60 && !model.closed) {
+        fs.append(path, ("java" + step).getBytes(UTF_8));
+        model.content.append("java").append(step);
+      } else if (choice < 65 && !model.closed) {
+        int length = random.nextInt(model.content.length() + 1);
+        fs.truncate(path, length);
+        model.content.setLength(length);
+        model.offsets.values().removeIf(position -> position > length);
+      } else if (choice < 70 && (model.closed || random.nextInt(4) == 0)) {
+        assertEquals(204, gateway.status("DELETE", path, ""));
+        assertEquals(201, gateway.status("PUT", path, "", TEXT));
+        // This makes the Java client look the path up again.
+        fs.rename(path, path + "-moved");
+        fs.rename(path + "-moved", path);
+        model = new Model();
+      } else {
+        String offset =
+            offsets.isEmpty() || random.nextInt(4) == 0
+                ? "-1"
+                : offsets.get(Math.max(0, offsets.size() - 1 - random.nextInt(6)));
+        Integer position = offset.equals("-1") ? Integer.valueOf(0) : model.offsets.get(offset);
+        HttpResponse<String> read = gateway.get(path + "?offset=" + offset);
+        assertEquals(position == null ? 410 : 200, read.statusCode(), "step " + step);
+        statuses.add(read.statusCode());
+        if (position != null) {
+          assertEquals(model.content.substring(position), read.body(), "step " + step);
+          assertEquals(model.closed ? "true" : "", header(read, "Stream-Closed"));
+          offsets.add(offsetOf(read));
+          model.offsets.put(offsetOf(read), model.content.length());
+        }
+      }
+    }
+    assertEquals(model.content.toString(), CLUSTER.read(path));
+    assertTrue(statuses.containsAll(Set.of(200, 204, 403, 409, 410)), statuses.toString());
+  }
+
+  private static int appendAtRandom(
+      StreamClient gateway, String path, Model model, Random random, int step) {
+    String id = random.nextInt(5) == 0 ? null : "p" + random.nextInt(2);
+    int[] last = model.producers.getOrDefault(id, new int[] {1, -1});
+    int epoch = Math.max(0, last[0] + (random.nextInt(4) == 0 ? random.nextInt(3) - 1 : 0));
+    int seq =
+        random.nextInt(15) == 0
+            ? last[1] + 2
+            : epoch > last[0]
+                ? 0
+                : Math.max(0, last[1] + 1 - random.nextInt(4) / 2 * random.nextInt(3));
+    String streamSeq =
+        random.nextInt(4) == 0
+            ? String.format(Locale.ROOT, "%04d", step + random.nextInt(30))
+            : null;
+    boolean close = random.nextInt(40) == 0;
+    String[] headers =
+        Stream.of(TEXT, close ? CLOSE : null, streamSeq == null ? null : "Stream-Seq: " + streamSeq)
+            .filter(Objects::nonNull)
+            .toArray(String[]::new);
+    String body = "<" + step + ">";
+    HttpResponse<String> response =
+        gateway.send("POST", path, body, id == null ? headers : producer(id, epoch, seq, headers));
+    assertEquals(
+        model.append(id, epoch, seq, streamSeq, body, close),
+        response.statusCode(),
+        "step " + step + ": " + response.body());
+    return response.statusCode();
+  }
+
+  @Test
+  void gatewaysThatRaceKeepTheOrderOfStreamSeq() {
+    assertEquals(201, a.status("PUT", "/race", "", TEXT));
+    // Both gateways get every value.
+    List<CompletableFuture<HttpResponse<Void>>> sent =
+        IntStream.range(20, 60)
+            .mapToObj(
+                i ->
+                    (i % 2 == 0 ? a : b)
+                        .start(
+                            "POST",
+                            "/race",
+                            i / 2 + "\n",
+                            HttpResponse.BodyHandlers.discarding(),
+                            TEXT,
+                            "Stream-Seq: " + i / 2))
+            .toList();
+    long accepted = sent.stream().filter(each -> each.join().statusCode() == 204).count();
+    List<String> stored = a.get("/race").body().lines().toList();
+    assertEquals(List.copyOf(new TreeSet<>(stored)), stored);
+    assertEquals(accepted, stored.size());
+    assertTrue(stored.contains("29"));
+  }
+
+  /** The pieces of a response end at arbitrary bytes, and so do the appends. */
+  @Test
+  void eventsReproduceTextThatIsAppendedInRandomParts() throws Exception {
+    Random random = new Random(1);
+    List<String> alphabet = List.of("a", " ", "\n", "ö", "€", "😀", "data:", ":");
+    String text =
+        random
+            .ints(3_000, 0, alphabet.size())
+            .mapToObj(alphabet::get)
+            .collect(Collectors.joining());
+    byte[] bytes = text.getBytes(UTF_8);
+    assertEquals(201, a.status("PUT", "/text", "", TEXT));
+    CompletableFuture<String> read = CompletableFuture.supplyAsync(() -> readEvents(b, "/text"));
+    for (int at = 0; at < bytes.length; ) {
+      int end = Math.min(bytes.length, at + 1 + random.nextInt(100));
+      fs.append("/text", Arrays.copyOfRange(bytes, at, end));
+      at = end;
+    }
+    fs.finish("/text");
+    assertEquals(text, read.get());
+  }
+
+  /** Reads events as a browser does, until the stream is closed. */
+  private static String readEvents(StreamClient gateway, String path) {
+    StringBuilder text = new StringBuilder();
+    String control = "{\"streamNextOffset\":\"-1\"";
+    while (!control.contains("streamClosed")) {
+      for (String event :
+          gateway
+              .get(path + "?live=sse&offset=" + control.split("\"", -1)[3])
+              .body()
+              .split("\n\n", -1)) {
+        String data =
+            event
+                .lines()
+                .skip(1)
+                .map(line -> line.replaceFirst("^data: ?", ""))
+                .collect(Collectors.joining("\n"));
+        if (event.startsWith("event: data")) {
+          text.append(data);
+        } else if (!event.isEmpty()) {
+          control = data;
+        }
+      }
+    }
+    return text.toString();
+  }
+
+  @Test
+  void aJsonStreamDeliversTheWholeLinesOfOtherWriters() throws Exception {
+    String large = "\"" + "x".repeat(3 << 20) + "\"";
+    assertEquals(201, a.status("PUT", "/lines", "[{\"a\": 1.10}, 2]", JSON));
+    fs.append("/lines", "\uFEFF[3]\r\n\nnot \"json\"\n{\"half\":".getBytes(UTF_8));
+    HttpResponse<String> first = b.get("/lines");
+    assertEquals("[{\"a\":1.10},2,[3],\"not \\\"json\\\"\"]", first.body());
+    CompletableFuture<HttpResponse<String>> poll =
+        b.start(
+            "GET",
+            "/lines?live=long-poll&offset=" + offsetOf(first),
+            "",
+            HttpResponse.BodyHandlers.ofString());
+    fs.append("/lines", "4}\n".getBytes(UTF_8));
+    assertEquals("[{\"half\":4}]", poll.get().body());
+    assertEquals(204, a.status("POST", "/lines", large, JSON));
+    assertEquals("[" + large + "]", b.get("/lines?offset=" + offsetOf(poll.get())).body());
+  }
+
+  @Test
+  void aWaitingReaderLearnsOfADeletionAndOfACut() throws Exception {
+    for (boolean cut : List.of(true, false)) {
+      String path = "/waiting/" + cut;
+      String end = offsetOf(a.send("PUT", path, "abc", TEXT));
+      CompletableFuture<HttpResponse<Void>> poll =
+          b.start(
+              "GET",
+              path + "?live=long-poll&offset=" + end,
+              "",
+              HttpResponse.BodyHandlers.discarding());
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> liveReaders() == 1);
+      if (cut) {
+        fs.truncate(path, 1);
+        fs.append(path, "other bytes".getBytes(UTF_8));
+      } else {
+        fs.delete(path, false);
+      }
+      assertEquals(cut ? 410 : 404, poll.get().statusCode());
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> liveReaders() == 0);
+    }
+  }
+
+  private static int liveReaders() {
+    return (Integer) GATEWAYS.get(1).metrics().getGauges().get("gateway.live-readers").getValue();
+  }
+
+  @Test
+  void anExpiredStreamIsDeletedWithoutARequestButStaysInItsSnapshot() throws Exception {
+    assertEquals(201, a.status("PUT", "/expiring/s", "kept", TEXT, "Stream-TTL: 1000"));
+    assertEquals(201, a.status("PUT", "/expiring/short", "", TEXT, "Stream-TTL: 0"));
+    fs.setAttribute("/expiring/s", "stream.ttl", "0".getBytes(UTF_8));
+    fs.createSnapshot("/expiring", "/frozen");
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !fs.exists("/expiring/short"));
+    assertEquals(404, b.get("/expiring/s").statusCode());
+    assertEquals("kept", b.get("/frozen/s").body());
+    assertEquals(409, b.status("POST", "/frozen/s", "x", producer("p", 0, 0, TEXT)));
+  }
+
+  @Test
+  void aFullQuotaRefusesNewRecordsAndStillAnswersRetries() throws Exception {
+    fs.mkdirs("/limited");
+    fs.setQuota("/limited", QuotaInfo.UNLIMITED, 200_000);
+    assertEquals(201, a.status("PUT", "/limited/s", "", TEXT));
+    String body = "x".repeat(60_000);
+    int seq = 0;
+    int status;
+    while ((status = a.status("POST", "/limited/s", body, producer("p", 0, seq, TEXT))) == 200) {
+      seq++;
+    }
+    assertEquals(413, status);
+    assertEquals(204, b.status("POST", "/limited/s", body, producer("p", 0, seq - 1, TEXT)));
+    assertEquals(60_000L * seq, fs.length("/limited/s"));
+  }
+
+  @Test
+  void badRequestsAreRefusedAndChangeNothing() throws Exception {
+    assertEquals(
+        201, a.status("PUT", "/bad/gr%C3%B6%C3%9Fe+1", "<script>", "Content-Type: text/html"));
+    String path = "/bad/gr%C3%B6%C3%9Fe+1";
+    String html = "Content-Type: text/html";
+    assertEquals(403, a.status("POST", path, "x", html, "Origin: http://site.example"));
+    assertEquals(
+        "",
+        header(
+            a.send("OPTIONS", path, "", "Origin: http://site.example"),
+            "Access-Control-Allow-Origin"));
+    assertEquals(413, a.status("POST", path, "x".repeat(Limits.RECORD_BYTES_MAX + 1), html));
+    assertEquals(415, a.status("POST", path, "x", html, "Content-Encoding: gzip"));
+    assertEquals(400, a.status("POST", path, "x", producer("p", 1L << 31, 0, html)));
+    assertEquals(400, a.status("POST", path, "x", producer("p".repeat(129), 0, 0, html)));
+    assertEquals(405, a.status("PATCH", path, "x"));
+    assertEquals(409, a.status("PUT", "/bad", ""));
+    assertEquals(409, a.status("PUT", path + "/below", ""));
+    assertEquals(404, a.status("DELETE", "/bad", ""));
+    for (String reserved : List.of("/.s3/keys/k", "/%2Es3/keys", "/.s3%2Fkeys")) {
+      assertEquals(403, a.status("PUT", reserved, ""), reserved);
+      assertEquals(403, a.status("PUT", "/bad/fork", "", "Stream-Forked-From: " + reserved));
+    }
+    for (String malformed :
+        List.of("/", "/bad/", "/bad/../.s3/k", "/bad/%2e%2e/k", "/bad/%FF", "/bad/a%0Ab")) {
+      assertEquals(400, a.status("PUT", malformed, ""), malformed);
+    }
+    HttpResponse<String> read = a.get(path);
+    assertEquals("<script>", read.body());
+    assertEquals("attachment", header(read, "Content-Disposition"));
+    assertTrue(header(read, "Content-Security-Policy").startsWith("sandbox;"));
+    assertEquals(List.of("größe+1"), fs.list("/bad").stream().map(FileInfo::name).toList());
+  }
+}

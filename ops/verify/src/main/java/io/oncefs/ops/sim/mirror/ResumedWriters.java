@@ -98,9 +98,10 @@ final class ResumedWriters {
       Appended result = run.await(sent, what);
       oracle.hitIf(
           true, i < copied ? CoverageProbe.MIRROR_DUPLICATE : CoverageProbe.MIRROR_RESUMED);
+      // A new record counts as a duplicate too if a seal made the client send it again.
       if (i < copied
           ? !result.duplicate() || result.offset() != record.offset()
-          : result.duplicate() || result.offset() < copy.length()) {
+          : result.offset() < copy.length()) {
         run.anomaly(record + " got " + result + " from " + copy);
       }
     }

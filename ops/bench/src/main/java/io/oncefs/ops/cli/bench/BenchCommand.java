@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
       TransactionBenchCommand.class,
       MachineBenchCommand.class,
       TailBenchCommand.class,
+      StreamsBenchCommand.class,
       LongBenchCommand.class,
       ScaleFilesCommand.class,
       ScaleChunksCommand.class,

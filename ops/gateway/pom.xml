@@ -13,7 +13,7 @@
 
   <artifactId>oncefs-gateway</artifactId>
   <name>OnceFS S3 gateway</name>
-  <description>Serves the files of a cluster over the S3 protocol.</description>
+  <description>Serves the files of a cluster over the S3 and Durable Streams protocols.</description>
 
   <properties>
     <!-- S3Proxy's API changes between releases. The other three are the versions that it was built with. -->

@@ -15,6 +15,6 @@ RUN bash /opt/oncefs/check-native /opt/oncefs/native
 ENV PATH=/opt/oncefs/bin:$PATH
 USER 9640:9640
 VOLUME /data
-EXPOSE 9600 9602 9640-9642 9650-9652
+EXPOSE 9600-9602 9640-9642 9650-9652
 ENTRYPOINT ["/opt/oncefs/entrypoint"]
 CMD ["--help"]

@@ -75,7 +75,7 @@ services:
     command: [gateway]
     hostname: gateway
     profiles: [s3]
-    ports: ["127.0.0.1:9600:9600"]
+    ports: ["127.0.0.1:9600:9600", "127.0.0.1:9601:9601"]
     healthcheck:
       test:
         - CMD

@@ -13,6 +13,8 @@ spec:
   ports:
     - name: s3
       port: 9600
+    - name: streams
+      port: 9601
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -62,6 +64,8 @@ spec:
           ports:
             - name: s3
               containerPort: 9600
+            - name: streams
+              containerPort: 9601
             - name: admin
               containerPort: 9602
           startupProbe:

@@ -75,7 +75,7 @@ final class S3Clients {
 
   private static int freePorts() throws IOException {
     for (int first = 22_500; first < 23_000; first += 3) {
-      if (isFree(first) && isFree(first + 2)) {
+      if (isFree(first) && isFree(first + 1) && isFree(first + 2)) {
         return first;
       }
     }

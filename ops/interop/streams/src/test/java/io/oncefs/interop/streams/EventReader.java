@@ -24,11 +24,22 @@ final class EventReader implements AutoCloseable {
   /** The data before a control event, and what that event says. */
   record Event(String data, String offset, boolean closed) {}
 
-  private final Socket socket = new Socket();
-  private final BufferedReader in;
+  private final int port;
+  private final String path;
+  private String offset;
+  private Socket socket;
+  private BufferedReader in;
+
+  EventReader(int port, String path, String offset) throws IOException {
+    this.port = port;
+    this.path = path;
+    this.offset = offset;
+    connect();
+  }
 
   /** Sends the request. HTTP/1.0 gets a response without chunks. */
-  EventReader(int port, String path, String offset) throws IOException {
+  private void connect() throws IOException {
+    socket = new Socket();
     socket.setReceiveBufferSize(16 << 10);
     socket.setSoTimeout(120_000);
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -49,10 +60,25 @@ final class EventReader implements AutoCloseable {
       }
     }
     String control = readLine();
-    Matcher offset = OFFSET.matcher(control);
+    Matcher next = OFFSET.matcher(control);
     assertEquals("", readLine());
-    assertTrue(offset.find(), control);
-    return new Event(String.join("\n", data), offset.group(1), control.contains("streamClosed"));
+    assertTrue(next.find(), control);
+    offset = next.group(1);
+    return new Event(String.join("\n", data), offset, control.contains("streamClosed"));
+  }
+
+  /** Returns the next data, and reconnects when the gateway ends the response. */
+  String nextData() throws IOException {
+    String data = "";
+    while (data.isEmpty()) {
+      try {
+        data = next().data();
+      } catch (EOFException ended) {
+        close();
+        connect();
+      }
+    }
+    return data;
   }
 
   private String readLine() throws IOException {

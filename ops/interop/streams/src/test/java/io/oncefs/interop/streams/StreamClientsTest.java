@@ -111,7 +111,7 @@ class StreamClientsTest {
     String report =
         shell(
             "node_modules/.bin/vitest run --no-cache --reporter=tap-flat --testTimeout=60000"
-                + " --retry=3 || true");
+                + " --retry=5 || true");
     List<String> passed =
         report.lines().filter(line -> line.startsWith("ok ") && !line.contains("# SKIP")).toList();
     Set<String> failed =

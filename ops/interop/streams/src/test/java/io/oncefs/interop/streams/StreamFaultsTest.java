@@ -255,7 +255,7 @@ class StreamFaultsTest {
             Set.copyOf(paths).parallelStream()
                 .allMatch(path -> send(port, "POST", path, message, text) == 204));
         for (EventReader each : readers) {
-          assertEquals(message, each.next().data());
+          assertEquals(message, each.nextData());
         }
       }
     } finally {

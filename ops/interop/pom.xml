@@ -16,15 +16,16 @@
   <name>OnceFS interoperability tests</name>
   <description>Tests the packaged connectors and the gateway with outside systems, on a live cluster.</description>
 
+  <!-- The slowest come first, so that a parallel build ends evenly. -->
   <modules>
     <module>cluster</module>
     <module>hadoop</module>
-    <module>spark</module>
-    <module>spark3</module>
-    <module>flink</module>
     <module>kafka</module>
-    <module>s3</module>
     <module>streams</module>
+    <module>s3</module>
+    <module>spark</module>
+    <module>flink</module>
+    <module>spark3</module>
   </modules>
 
   <properties>

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the quickstart as a separate process, as a new user does. */
-@Tag("long")
+@Tag("full")
 class QuickstartTest {
   @TempDir private Path directory;
 

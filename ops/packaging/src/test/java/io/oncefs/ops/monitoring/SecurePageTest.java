@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Browses a secure cluster with Chromium. It runs only where {@link MonitoringTest} does. */
 @Tag("long")
 @EnabledIfSystemProperty(named = "oncefs.test.tools", matches = "true")
+@Tag("full")
 class SecurePageTest {
   @TempDir private Path directory;
 

@@ -73,6 +73,7 @@ class StoredDataIT {
   }
 
   @Test
+  @Tag("full")
   void aKilledClusterStarts() throws Exception {
     unpack(FORMAT_1);
 

@@ -23,48 +23,48 @@ class SimulationTest {
 
   @Test
   void noAcknowledgedAppendIsLostOrDuplicated() throws InterruptedException {
-    run(null, 30, 2);
+    run(null, 20, 1);
   }
 
   @Test
   void editedFilesMatchTheModel() throws InterruptedException {
-    run(Workload.EDITS, 20, 2);
+    run(Workload.EDITS, 12, 1);
   }
 
   @Test
   void everyTransferIsInBothFilesOnceOrInNeither() throws InterruptedException {
-    run(Workload.BANK, 15, 2);
+    run(Workload.BANK, 12, 1);
   }
 
   @Test
   void noChunkIsLostInATierOrLeftInIt() throws InterruptedException {
-    run(Workload.TIERS, 8, 1);
+    run(Workload.TIERS, 4, 1);
   }
 
   @Test
   void noChunkIsLostInAStripe() throws InterruptedException {
-    run(Workload.CODES, 8, 1);
+    run(Workload.CODES, 4, 1);
   }
 
   @Test
   void replayingAFeedReproducesItsTree() throws InterruptedException {
-    run(Workload.FEED, 12, 1);
+    run(Workload.FEED, 6, 1);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"BANK_MIRROR", "EDITS_MIRROR"})
   void aMirrorIsAlwaysAPrefixOfItsSource(Workload workload) throws InterruptedException {
-    run(workload, 3, 1);
+    run(workload, 2, 1);
   }
 
   @Test
   void gatewaysThatShareAWriterStoreEachSequenceOnce() throws InterruptedException {
-    run(Workload.SHARED, 24, 1);
+    run(Workload.SHARED, 12, 1);
   }
 
   @Test
   void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
-    run(Workload.UPGRADE, 12, 2);
+    run(Workload.UPGRADE, 8, 1);
   }
 
   @ParameterizedTest

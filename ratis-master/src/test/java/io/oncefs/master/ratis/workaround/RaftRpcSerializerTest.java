@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a real follower whose log writer is blocked at first, with two successive scripted leaders.
  */
 @Timeout(60)
-@Tag("long")
+@Tag("full")
 class RaftRpcSerializerTest {
   private static final LogEntryProto FIRST = entry(1, 0);
   private static final LogEntryProto SECOND = entry(1, 1);

@@ -166,11 +166,13 @@ class S3ClientsTest {
   }
 
   @Test
+  @Tag("full")
   void duckDbAndPyarrowWriteAndQueryParquet() throws Exception {
     clients.python("parquet.py");
   }
 
   @Test
+  @Tag("full")
   void concurrentDeltaWritersLoseNoVersion() throws Exception {
     clients.python("delta.py");
   }
@@ -196,6 +198,7 @@ class S3ClientsTest {
   }
 
   @Test
+  @Tag("full")
   void manyKeysAreListedInOrder() throws Exception {
     // Half of the keys are in one directory. The others are spread over many directories, each
     // beside a file that sorts before it.

@@ -29,4 +29,16 @@ for (const epoch of [0, 1]) {
 for (const messages of await Promise.all(readers)) {
   assert.deepEqual(messages, sent);
 }
+
+// Together these producers have more in flight than the gateway has memory for, and they do not retry.
+const bulk = await DurableStream.create({ url: `${url}-bulk`, contentType: "text/plain" });
+await Promise.all(
+  Array.from({ length: 8 }, (_, id) => {
+    const producer = new IdempotentProducer(bulk, `bulk-${id}`, { onError: assert.ifError });
+    for (let n = 0; n < 6; n++) {
+      producer.append("x".repeat(1 << 20));
+    }
+    return producer.flush();
+  }),
+);
 console.log(sent.length);

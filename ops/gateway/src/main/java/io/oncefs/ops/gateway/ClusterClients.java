@@ -30,7 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ final class ClusterClients implements Callers, AutoCloseable {
   private static final int TOKEN_CLIENTS_MAX = 256;
 
   /** Anybody can send a token, so only this many unknown ones are tried at a time. */
-  private static final int VERIFICATIONS_MAX = 8;
+  private static final int VERIFICATIONS_MAX = 32;
 
   private final String masters;
   private final @Nullable Path certificates;
@@ -62,7 +63,7 @@ final class ClusterClients implements Callers, AutoCloseable {
   private final AccessKeys keys;
   private final Cache<String, AccessKey> cached =
       Caffeine.newBuilder().expireAfterWrite(KEYS_CACHED).build();
-  private final Semaphore verifications = new Semaphore(VERIFICATIONS_MAX, true);
+  private final Map<String, CompletableFuture<Boolean>> verifications = new ConcurrentHashMap<>();
 
   /** The clients of users, by their tokens. */
   private final Map<String, Lease> leases = new HashMap<>();
@@ -165,12 +166,25 @@ final class ClusterClients implements Callers, AutoCloseable {
     if (known != null) {
       return Optional.of(known);
     }
-    verifications.acquireUninterruptibly();
+    // It completes with whether the masters have answered.
+    CompletableFuture<Boolean> own = new CompletableFuture<>();
+    CompletableFuture<Boolean> running = verifications.putIfAbsent(bearer, own);
+    if (running != null) {
+      if (running.join()) {
+        return Optional.ofNullable(lease(bearer));
+      }
+      throw new Unavailable("the token could not be checked");
+    }
     try {
-      known = lease(bearer);
-      return known != null ? Optional.of(known) : verify(bearer);
+      if (verifications.size() > VERIFICATIONS_MAX) {
+        throw new Unavailable("the gateway is checking too many new tokens");
+      }
+      Optional<Caller> verified = verify(bearer);
+      own.complete(true);
+      return verified;
     } finally {
-      verifications.release();
+      verifications.remove(bearer);
+      own.complete(false);
     }
   }
 

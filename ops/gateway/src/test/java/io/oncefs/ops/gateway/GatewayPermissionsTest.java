@@ -126,6 +126,12 @@ class GatewayPermissionsTest {
       assertEquals(403, users.get(1).status("DELETE", path, ""));
       assertEquals(length, CLUSTER.admin.length(path));
     }
+    assertEquals(204, users.get(2).status("POST", "/modes/0", "last", text, "Stream-Closed: true"));
+    assertTrue(owner.get("/modes/0").body().endsWith("last"));
+    CLUSTER.admin.chmod("/", SecureCluster.mode("1777"));
+    assertEquals(201, owner.status("PUT", "/new/secret", "", text));
+    assertEquals(403, users.get(2).get("/new/secret").statusCode());
+    CLUSTER.admin.chmod("/", SecureCluster.mode("755"));
   }
 
   @Test
@@ -151,7 +157,7 @@ class GatewayPermissionsTest {
     new AccessKeys(CLUSTER.admin).revoke(key.id());
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> Set.of(401, 403).contains(vera.get("/missing").statusCode()));
+        .until(() -> vera.get("/missing").statusCode() == 401);
   }
 
   /** A small object is published by one request, and a large one from the staging directory. */

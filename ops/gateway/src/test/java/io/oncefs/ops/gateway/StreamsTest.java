@@ -83,7 +83,7 @@ class StreamsTest {
       if (last != null && epoch < last[0]) {
         return 403;
       } else if (last != null && epoch == last[0] && seq <= last[1]) {
-        closed |= close;
+        closed |= close && seq == last[1];
         return 204;
       } else if (closed) {
         return 409;
@@ -165,7 +165,7 @@ class StreamsTest {
         random.nextInt(4) == 0
             ? String.format(Locale.ROOT, "%04d", step + random.nextInt(30))
             : null;
-    boolean close = random.nextInt(40) == 0;
+    boolean close = random.nextInt(epoch == last[0] && seq < last[1] ? 2 : 40) == 0;
     String[] headers =
         Stream.of(TEXT, close ? CLOSE : null, streamSeq == null ? null : "Stream-Seq: " + streamSeq)
             .filter(Objects::nonNull)
@@ -299,13 +299,15 @@ class StreamsTest {
   }
 
   @Test
-  void anExpiredStreamIsDeletedWithoutARequestButStaysInItsSnapshot() throws Exception {
+  void anExpiredStreamIsDeletedWithoutARequestButItsCopiesStay() throws Exception {
     assertEquals(201, a.status("PUT", "/expiring/s", "kept", TEXT, "Stream-TTL: 1000"));
     assertEquals(201, a.status("PUT", "/expiring/short", "", TEXT, "Stream-TTL: 0"));
     fs.setAttribute("/expiring/s", "stream.ttl", "0".getBytes(UTF_8));
     fs.createSnapshot("/expiring", "/frozen");
+    fs.clone("/expiring/s", "/backup");
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !fs.exists("/expiring/short"));
     assertEquals(404, b.get("/expiring/s").statusCode());
+    assertEquals("kept", b.get("/backup").body());
     assertEquals("kept", b.get("/frozen/s").body());
     assertEquals(409, b.status("POST", "/frozen/s", "x", producer("p", 0, 0, TEXT)));
   }

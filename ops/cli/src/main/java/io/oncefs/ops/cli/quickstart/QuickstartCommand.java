@@ -45,8 +45,8 @@ import picocli.CommandLine.Option;
     name = "quickstart",
     mixinStandardHelpOptions = true,
     description =
-        "Starts a demonstration cluster and verifies it. It runs 3 masters, 3 chunkservers and an"
-            + " S3 gateway in this process, stores a file, kills the leader during appends, and"
+        "Starts a demonstration cluster and verifies it. It runs 3 masters, 3 chunkservers and a"
+            + " gateway in this process, stores a file, kills the leader during appends, and"
             + " checks the results. The cluster then stays up for you to try.",
     footer = "oncefs quickstart --exit")
 public final class QuickstartCommand implements Callable<Integer> {

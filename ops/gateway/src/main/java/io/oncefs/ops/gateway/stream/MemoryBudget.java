@@ -3,8 +3,8 @@ package io.oncefs.ops.gateway.stream;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the buffers of all requests of one kind, without ever waiting. One reservation may
- * overdraw it, so that the largest record fits into any heap.
+ * Bounds the buffers of all responses, without ever waiting. One reservation may overdraw it, so
+ * that the largest record fits into any heap.
  */
 public final class MemoryBudget {
   /** Buffers of this size are always granted. The number of connections bounds their sum. */
@@ -34,9 +34,9 @@ public final class MemoryBudget {
     private final AtomicLong held = new AtomicLong();
 
     /** Replaces what is held with the memory for converting a buffer. */
-    public void require(int bytes) throws StreamError {
-      if (bytes > UNCOUNTED_BYTES && free.get() <= 0) {
-        throw StreamError.unavailable("the gateway has too many large transfers in progress");
+    void require(int bytes) throws StreamError {
+      if (free.get() + held.get() <= 0) {
+        throw StreamError.unavailable("the gateway has too many large responses in progress");
       }
       reserve(bytes);
     }

@@ -6,11 +6,14 @@ import io.oncefs.client.FileFinished;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.SharedWriter;
+import io.oncefs.common.Limits;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Appends to streams, and closes them. */
@@ -87,6 +90,10 @@ public final class StreamAppends {
     if (bytes.length == 0) {
       throw StreamError.badRequest("an empty array has no message to append");
     }
+    long bytesMax = Math.min(Limits.RECORD_BYTES_MAX, stream.info().chunkBytes());
+    if (bytes.length > bytesMax) {
+      throw new StreamError(413, "an append to this stream has at most " + bytesMax + " bytes");
+    }
     return bytes;
   }
 
@@ -108,14 +115,28 @@ public final class StreamAppends {
     } else if (seq != null) {
       end = registerOf(stream).append(stream, seq, bytes);
     } else if (request.close()) {
-      return new Result(stream, finish(stream, bytes), bytes.length > 0, true, null);
+      return new Result(stream, appendAndFinish(stream, bytes), bytes.length > 0, true, null);
     } else {
       end = anonymous.append(stream, bytes);
     }
-    // A duplicate closes the stream too, because the first attempt may have ended before that.
+    // A repeat of the latest request closes the stream too, in case the first attempt did not.
+    boolean close = request.close() && Objects.equals(latest, producer);
     StreamOffset next =
-        request.close() ? finish(stream, new byte[0]) : end < 0 ? stream.end() : offset.at(end);
-    return new Result(stream, next, end >= 0 && bytes.length > 0, request.close(), latest);
+        close ? finish(stream, new byte[0]) : end < 0 ? stream.end() : offset.at(end);
+    return new Result(stream, next, end >= 0 && bytes.length > 0, close, latest);
+  }
+
+  private StreamOffset appendAndFinish(StreamFile stream, byte[] last) throws IOException {
+    try {
+      return finish(stream, last);
+    } catch (PermissionDenied denied) {
+      if (last.length == 0) {
+        throw denied;
+      }
+      // The atomic way needs a temporary file, and so the right to write the directory.
+      long unused = anonymous.append(stream, last);
+      return finish(stream, new byte[0]);
+    }
   }
 
   private static StreamOffset finish(StreamFile stream, byte[] last) throws IOException {

@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,11 +27,15 @@ public record StreamConfig(
   private static final String TYPE = PREFIX + "content-type";
   private static final String TTL = PREFIX + "ttl";
   private static final String EXPIRES_AT = PREFIX + "expires-at";
+
+  /** The path whose stream expires. Copies have the same attributes, and must not be deleted. */
+  private static final String EXPIRING_PATH = PREFIX + "expiring-path";
+
   private static final String FORKED_FROM = PREFIX + "forked-from";
   private static final String ANCESTRY = PREFIX + "ancestry";
 
   /** Reads the attributes of any file. Users can change them, so they may be malformed. */
-  static StreamConfig of(Map<String, byte[]> attributes) throws StreamError {
+  static StreamConfig of(Map<String, byte[]> attributes, String path) throws StreamError {
     try {
       String type = text(attributes, TYPE);
       List<StreamOffset> ancestry = new ArrayList<>();
@@ -40,7 +45,9 @@ public record StreamConfig(
       }
       return new StreamConfig(
           type == null ? ContentType.BYTES : ContentType.parse(type),
-          Expiry.parse(text(attributes, TTL), text(attributes, EXPIRES_AT)),
+          Arrays.equals(attributes.get(EXPIRING_PATH), path.getBytes(UTF_8))
+              ? Expiry.parse(text(attributes, TTL), text(attributes, EXPIRES_AT))
+              : Expiry.NEVER,
           Objects.requireNonNullElse(text(attributes, FORKED_FROM), ""),
           List.copyOf(ancestry));
     } catch (StreamError malformed) {
@@ -54,7 +61,7 @@ public record StreamConfig(
     return value == null ? null : new String(value, UTF_8).strip();
   }
 
-  Map<String, byte[]> toAttributes() {
+  Map<String, byte[]> toAttributes(String path) {
     Map<String, byte[]> attributes = new TreeMap<>();
     BiConsumer<String, String> put =
         (name, value) -> {
@@ -65,6 +72,7 @@ public record StreamConfig(
     put.accept(TYPE, type.text());
     put.accept(TTL, Objects.toString(expiry.ttlSeconds(), ""));
     put.accept(EXPIRES_AT, Objects.toString(expiry.at(), ""));
+    put.accept(EXPIRING_PATH, expiry.equals(Expiry.NEVER) ? "" : path);
     put.accept(FORKED_FROM, forkedFrom);
     put.accept(
         ANCESTRY, ancestry.stream().map(StreamOffset::toString).collect(Collectors.joining("\n")));

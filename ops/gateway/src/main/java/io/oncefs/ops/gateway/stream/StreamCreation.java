@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
 public final class StreamCreation {
   private static final Logger LOG = LoggerFactory.getLogger(StreamCreation.class);
 
+  private static final int PRIVATE_DIRECTORY = 0b111_000_000;
+
   /** The headers of a request to create a stream. */
   public record Request(
       @Nullable ContentType type, Expiry expiry, boolean closed, @Nullable Fork fork) {}
@@ -39,9 +41,16 @@ public final class StreamCreation {
   public record Result(StreamFile stream, boolean created) {}
 
   private final Streams streams;
+  private final String root;
   private final Entropy entropy;
 
-  public StreamCreation(Streams streams, Entropy entropy) {
+  /**
+   * Creates the service.
+   *
+   * @param root the directory whose subdirectories are also S3 buckets
+   */
+  public StreamCreation(Streams streams, String root, Entropy entropy) {
+    this.root = root;
     this.streams = streams;
     this.entropy = entropy;
   }
@@ -111,19 +120,19 @@ public final class StreamCreation {
       throws IOException {
     OnceFs fs = caller.fs();
     Fork fork = request.fork();
+    if (caller.secure()) {
+      createBucket(fs, path);
+    }
     if (fork == null && !request.closed()) {
-      StreamConfig config = put(fs, path, request, body);
+      StreamConfig config = put(fs, path, path, request, body);
       return new StreamFile(caller, fs.channel(path), config);
     }
-    String staged =
-        path.substring(0, path.lastIndexOf('/'))
-            + "/.put-"
-            + HexFormat.of().toHexDigits(entropy.nextLong());
+    String staged = beside(path);
     try {
       StreamConfig config =
           fork == null
-              ? put(fs, staged, request, body)
-              : fork(streams.open(caller, fork.source()), staged, request, body);
+              ? put(fs, staged, path, request, body)
+              : fork(streams.open(caller, fork.source()), staged, path, request, body);
       if (request.closed()) {
         fs.finish(staged);
       }
@@ -135,17 +144,41 @@ public final class StreamCreation {
     }
   }
 
-  private static StreamConfig put(OnceFs fs, String path, Request request, byte[] body)
-      throws IOException {
+  /** Makes a new top directory private, as a new bucket is. */
+  private void createBucket(OnceFs fs, String path) throws OnceFsException {
+    int end = path.indexOf('/', root.length() + 1);
+    if (end < 0 || fs.exists(path.substring(0, end))) {
+      return;
+    }
+    fs.mkdirs(root);
+    String staged = beside(path.substring(0, end));
+    fs.mkdir(staged);
+    try {
+      fs.chmod(staged, PRIVATE_DIRECTORY);
+      fs.rename(staged, path.substring(0, end));
+    } catch (AlreadyExists meanwhile) {
+      discard(fs, staged);
+    }
+  }
+
+  private String beside(String path) {
+    return path.substring(0, path.lastIndexOf('/'))
+        + "/.put-"
+        + HexFormat.of().toHexDigits(entropy.nextLong());
+  }
+
+  private static StreamConfig put(
+      OnceFs fs, String path, String finalPath, Request request, byte[] body) throws IOException {
     StreamConfig config = configOf(request);
     byte[] bytes = encode(config.type(), body);
     FileBuilder file = fs.newFile(path);
-    config.toAttributes().forEach(file::attribute);
+    config.toAttributes(finalPath).forEach(file::attribute);
     FileInfo unused = bytes.length == 0 ? file.create() : file.put(new ByteArrayInputStream(bytes));
     return config;
   }
 
-  private static StreamConfig fork(StreamFile source, String path, Request request, byte[] body)
+  private static StreamConfig fork(
+      StreamFile source, String path, String finalPath, Request request, byte[] body)
       throws IOException {
     ContentType type = source.config().type();
     if (request.type() != null && !request.type().matches(type)) {
@@ -157,7 +190,7 @@ public final class StreamCreation {
     StreamConfig config =
         inherit(
             request, source.config(), Objects.requireNonNull(request.fork()).cloneTo(source, path));
-    for (Map.Entry<String, byte[]> each : config.toAttributes().entrySet()) {
+    for (Map.Entry<String, byte[]> each : config.toAttributes(finalPath).entrySet()) {
       fs.setAttribute(path, each.getKey(), each.getValue());
     }
     if (bytes.length > 0) {

@@ -32,6 +32,10 @@ public final class StreamError extends IOException {
     return new StreamError(400, message);
   }
 
+  public static StreamError unauthorized(String message) {
+    return new StreamError(401, message).with("WWW-Authenticate", "Bearer");
+  }
+
   static StreamError conflict(String message) {
     return new StreamError(409, message);
   }

@@ -41,16 +41,14 @@ public final class Streams {
     volatile long truncations = -1;
 
     Metadata(Map<String, byte[]> attributes, FileInfo file) throws StreamError {
-      this.config = StreamConfig.of(attributes);
+      this.config = StreamConfig.of(attributes, file.path());
       String used = Objects.toString(StreamConfig.text(attributes, USED), "");
       this.usedMillis =
           Math.max(file.createdMillis(), used.matches("[0-9]{1,15}") ? Long.parseLong(used) : 0);
     }
 
     long deadlineMillis(FileInfo file) {
-      return file.inSnapshot()
-          ? Long.MAX_VALUE
-          : config.expiry().deadlineMillis(Math.max(usedMillis, file.modifiedMillis()));
+      return config.expiry().deadlineMillis(Math.max(usedMillis, file.modifiedMillis()));
     }
   }
 
@@ -127,7 +125,7 @@ public final class Streams {
   private void renew(OnceFs fs, FileInfo file, Metadata known) throws IOException {
     long now = clock.wallMillis();
     long before = known.usedMillis;
-    if (now - before <= known.config.expiry().renewalMillis() || file.inSnapshot()) {
+    if (now - before <= known.config.expiry().renewalMillis()) {
       return;
     }
     // Set first, so that concurrent requests do not all renew it.

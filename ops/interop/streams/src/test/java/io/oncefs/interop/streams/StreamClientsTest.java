@@ -130,6 +130,28 @@ class StreamClientsTest {
     assertEquals("600\n", shell("node client.mjs"));
     assertEquals(600, read("/javascript/events").lines().distinct().count());
     assertTrue(fs.stat("/javascript/events").finished());
+    assertEquals(48 << 20, fs.length("/javascript/events-bulk"));
+  }
+
+  @Test
+  void theJavaScriptExampleRetriesALostAnswer() throws Exception {
+    String loseFirstAnswer =
+        """
+        const send = globalThis.fetch;
+        let lost = false;
+        globalThis.fetch = async (url, request) => {
+          const response = await send(url, request);
+          if (request.method === "POST" && !lost) {
+            lost = true;
+            throw new TypeError("fetch failed");
+          }
+          return response;
+        };
+        """;
+    Files.writeString(
+        work.resolve("example.mjs"), loseFirstAnswer + example("js") + "console.log(lost);");
+    assertEquals("true\n", shell("node example.mjs"));
+    assertEquals("{\"page\":\"/\"}\n", read("/logs/visits"));
   }
 
   @Test
@@ -141,6 +163,8 @@ class StreamClientsTest {
   @Test
   void thePythonExampleReadsWhatItAppended() throws Exception {
     Files.writeString(work.resolve("example.py"), example("python"));
-    assertEquals("{'click': 0}\n{'click': 1}\n{'click': 2}\n", shell("python example.py"));
+    assertEquals(
+        "{'click': 0}\n{'click': 1}\n{'click': 2}\n".repeat(2),
+        shell("python example.py; python example.py"));
   }
 }

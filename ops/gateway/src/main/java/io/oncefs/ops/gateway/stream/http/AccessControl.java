@@ -51,18 +51,21 @@ final class AccessControl {
   /** Returns the caller, which stays usable until the response is complete. */
   Caller authenticate(Exchange exchange) throws IOException {
     Caller caller = callers.areAnonymous() ? anonymous(exchange) : byToken(exchange);
+    exchange.caller = caller;
     Request.addCompletionListener(exchange.http, failure -> callers.release(caller));
     return caller;
   }
 
   private Caller anonymous(Exchange exchange) throws StreamError {
     if (exchange.http.getHeaders().contains("Origin")) {
-      throw deny(exchange, 403, "without access keys, the gateway refuses requests from web pages");
+      throw deny(
+          exchange,
+          new StreamError(403, "without access keys, the gateway refuses requests from web pages"));
     } else if (!Callers.isLocalName(Request.getServerName(exchange.http))) {
       throw deny(
           exchange,
-          403,
-          "without access keys, address the gateway as localhost or by its IP address");
+          new StreamError(
+              403, "without access keys, address the gateway as localhost or by its IP address"));
     }
     return callers.acquire(null);
   }
@@ -83,16 +86,16 @@ final class AccessControl {
   }
 
   private StreamError unauthorized(Exchange exchange, String message) {
-    return deny(exchange, 401, message).with("WWW-Authenticate", "Bearer");
+    return deny(exchange, StreamError.unauthorized(message));
   }
 
-  private StreamError deny(Exchange exchange, int status, String message) {
+  private StreamError deny(Exchange exchange, StreamError error) {
     Request http = exchange.http;
     audit.denial(
         new CallContext("anonymous", Set.of()).from(Request.getRemoteAddr(http)),
         http.getMethod(),
         String.valueOf(http.getHttpURI().getPath()),
-        message);
-    return new StreamError(status, message);
+        String.valueOf(error.getMessage()));
+    return error;
   }
 }

@@ -1,31 +1,47 @@
 package io.oncefs.ops.gateway.stream.http;
 
 import io.oncefs.common.Limits;
-import io.oncefs.ops.gateway.stream.MemoryBudget;
 import io.oncefs.ops.gateway.stream.StreamError;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the body of a request as it arrives, so that a slow sender holds no thread. */
 final class BodyReader implements Runnable {
+  /** Bodies of this size never wait. The number of connections bounds their sum. */
+  private static final int UNCOUNTED_BYTES = 8 << 10;
+
   /** How much of a refused body is discarded, so that its sender gets to read the answer. */
   private static final long DISCARDED_BYTES_MAX = 64 << 20;
 
+  private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
   private final Request request;
-  private final MemoryBudget.Share memory;
+  private final BodyBudget budget;
   private final CompletableFuture<byte[]> body = new CompletableFuture<>();
+
+  /** The most bytes that the body can have. */
+  private final int capacityMax;
+
   private byte[] buffer = new byte[0];
   private long length;
+  private boolean reserved;
   private @Nullable StreamError refusal;
 
-  private BodyReader(Request request, MemoryBudget.Share memory, @Nullable StreamError refusal) {
+  private BodyReader(Request request, BodyBudget budget, @Nullable StreamError refusal) {
     this.request = request;
-    this.memory = memory;
+    this.budget = budget;
     this.refusal = refusal;
+    this.capacityMax =
+        (int)
+            Math.min(
+                Limits.RECORD_BYTES_MAX,
+                request.getLength() < 0 ? Long.MAX_VALUE : request.getLength());
   }
 
   /**
@@ -34,13 +50,13 @@ final class BodyReader implements Runnable {
    * @param refusal if it is set, the body is discarded, and the future fails with it
    */
   static CompletableFuture<byte[]> read(
-      Request request, MemoryBudget.Share memory, @Nullable StreamError refusal) {
+      Request request, BodyBudget budget, @Nullable StreamError refusal) {
     StreamError early =
         refusal == null && request.getLength() > Limits.RECORD_BYTES_MAX ? tooLarge() : refusal;
     if (early != null && request.getHeaders().contains("Expect")) {
       return CompletableFuture.failedFuture(early);
     }
-    BodyReader reader = new BodyReader(request, memory, early);
+    BodyReader reader = new BodyReader(request, budget, early);
     reader.run();
     return reader.body;
   }
@@ -52,6 +68,12 @@ final class BodyReader implements Runnable {
   @Override
   public void run() {
     while (!body.isDone()) {
+      if (refusal == null
+          && !reserved
+          && Math.max(length, request.getLength()) > UNCOUNTED_BYTES
+          && !reserve()) {
+        return;
+      }
       Content.Chunk chunk = request.read();
       if (chunk == null) {
         request.demand(this);
@@ -72,27 +94,57 @@ final class BodyReader implements Runnable {
     }
   }
 
+  /** Reserves memory for the whole body. Returns false if reading goes on later. */
+  private boolean reserve() {
+    reserved = true;
+    CompletableFuture<Void> granted = budget.reserve(capacityMax);
+    Request.addCompletionListener(
+        request,
+        failure -> {
+          if (!budget.cancel(granted) && !granted.isCancelled()) {
+            budget.release(capacityMax);
+          }
+        });
+    if (granted.isDone()) {
+      return true;
+    }
+    Scheduler.Task timer =
+        request
+            .getComponents()
+            .getScheduler()
+            .schedule(
+                () -> {
+                  if (budget.cancel(granted)) {
+                    refusal =
+                        StreamError.unavailable(
+                            "the gateway has too many large uploads in progress");
+                    granted.cancel(false);
+                  }
+                },
+                WAIT_MAX);
+    var unused =
+        granted.whenCompleteAsync(
+            (none, timedOut) -> {
+              timer.cancel();
+              run();
+            },
+            request.getComponents().getExecutor());
+    return false;
+  }
+
   private void add(ByteBuffer bytes) {
     int count = bytes.remaining();
     length += count;
-    if (refusal != null) {
-      return;
-    }
-    try {
-      if (length > Limits.RECORD_BYTES_MAX) {
-        throw tooLarge();
-      } else if (length > buffer.length) {
-        // It grows with what has arrived, so a declared length alone takes no memory.
-        long most = request.getLength() < 0 ? Limits.RECORD_BYTES_MAX : request.getLength();
-        int capacity = (int) Math.max(length, Math.min(most, 2L * buffer.length));
-        memory.require(capacity);
-        buffer = Arrays.copyOf(buffer, capacity);
+    if (refusal == null && length > capacityMax) {
+      refusal = tooLarge();
+    } else if (refusal == null) {
+      if (length > buffer.length) {
+        buffer =
+            Arrays.copyOf(
+                buffer,
+                request.getLength() >= 0 ? capacityMax : (int) Math.min(capacityMax, 2 * length));
       }
       bytes.get(buffer, (int) length - count, count);
-    } catch (StreamError refused) {
-      refusal = refused;
-      buffer = new byte[0];
-      memory.hold(0);
     }
   }
 }

@@ -3,7 +3,9 @@ package io.oncefs.ops.gateway.stream.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.common.Printable;
+import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.stream.MemoryBudget;
 import io.oncefs.ops.gateway.stream.StreamError;
 import java.io.IOException;
@@ -47,6 +49,10 @@ final class Exchange {
   /** The credentials of the request, if it needs any. */
   @Nullable String bearer;
 
+  /** The caller, once it is known. */
+  @Nullable Caller caller;
+
+  private final BodyBudget bodies;
   private final Executor workers;
   private boolean bodyRead;
 
@@ -56,7 +62,9 @@ final class Exchange {
       Callback callback,
       String root,
       MemoryBudget.Share memory,
+      BodyBudget bodies,
       Executor workers) {
+    this.bodies = bodies;
     this.http = http;
     this.request = new StreamRequest(http, root);
     this.response = response;
@@ -89,6 +97,12 @@ final class Exchange {
       step.run();
     } catch (StreamError refused) {
       fail(refused);
+    } catch (PermissionDenied denied) {
+      // Clients take 403 for a fenced epoch, and ask for a new token only after 401.
+      fail(
+          hasLostToken()
+              ? StreamError.unauthorized("the token has expired or was revoked")
+              : StreamError.of(denied));
     } catch (OnceFsException failed) {
       fail(StreamError.of(failed));
     } catch (IOException | RuntimeException defect) {
@@ -97,10 +111,20 @@ final class Exchange {
     }
   }
 
+  private boolean hasLostToken() {
+    try {
+      return caller != null
+          && caller.secure()
+          && !caller.fs().whoami().user().equals(caller.user());
+    } catch (OnceFsException failed) {
+      return failed instanceof PermissionDenied;
+    }
+  }
+
   /** Reads the body, and then runs a step on a worker. It must be called on a worker. */
   void withBody(Function<byte[], Step> step) {
     bodyRead = true;
-    CompletableFuture<byte[]> body = BodyReader.read(http, memory, null);
+    CompletableFuture<byte[]> body = BodyReader.read(http, bodies, null);
     Consumer<Step> runner = body.isDone() ? this::run : this::dispatch;
     var unused =
         body.whenComplete(
@@ -142,7 +166,7 @@ final class Exchange {
       callback.succeeded();
     } else if (!bodyRead) {
       bodyRead = true;
-      var unused = BodyReader.read(http, memory, error).whenComplete((none, same) -> fail(error));
+      var unused = BodyReader.read(http, bodies, error).whenComplete((none, same) -> fail(error));
     } else {
       String message = Printable.of(String.valueOf(error.getMessage()));
       if (error.status() >= 500) {

@@ -51,7 +51,7 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
   private final GatewayMetrics metrics;
   private final ExecutorService workers =
       Threads.bounded("stream-worker", WORKERS, CONNECTIONS_MAX);
-  private final MemoryBudget bodyMemory = new MemoryBudget(Runtime.getRuntime().maxMemory() / 8);
+  private final BodyBudget bodyMemory = new BodyBudget(Runtime.getRuntime().maxMemory() / 8);
   private final MemoryBudget readMemory = new MemoryBudget(Runtime.getRuntime().maxMemory() / 8);
   private final AccessControl access;
   private final Streams streams;
@@ -69,7 +69,7 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
     this.metrics = new GatewayMetrics(registry);
     this.access = new AccessControl(callers, audit);
     this.streams = new Streams(host.clock());
-    this.creation = new StreamCreation(streams, host.entropy());
+    this.creation = new StreamCreation(streams, root, host.entropy());
     this.appends = new StreamAppends(streams, host);
     this.tails = new SharedTails(task -> getServer().getThreadPool().execute(task), readMemory);
     this.reads =
@@ -82,8 +82,9 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
   @Override
   public boolean handle(Request request, Response response, Callback callback) {
     long start = host.clock().nanos();
-    MemoryBudget budget = request.getMethod().equals("GET") ? readMemory : bodyMemory;
-    Exchange exchange = new Exchange(request, response, callback, root, budget.newShare(), workers);
+
+    Exchange exchange =
+        new Exchange(request, response, callback, root, readMemory.newShare(), bodyMemory, workers);
     Request.addCompletionListener(
         request,
         failure -> {

@@ -1,0 +1,57 @@
+package io.oncefs.ops.gateway.stream.http;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Bounds the memory of all request bodies. A body waits for its share without holding a thread. The
+ * largest ones may take only three quarters, so that slow uploads of them cannot block the others.
+ */
+final class BodyBudget {
+  private static final int LARGE_BYTES = 2 << 20;
+
+  private record Waiter(CompletableFuture<Void> granted, int bytes) {}
+
+  private final long totalBytes;
+  private final List<Waiter> waiting = new ArrayList<>();
+  private long usedBytes;
+
+  BodyBudget(long totalBytes) {
+    this.totalBytes = totalBytes;
+  }
+
+  /** Returns a future that completes once the bytes are reserved. They must then be released. */
+  synchronized CompletableFuture<Void> reserve(int bytes) {
+    CompletableFuture<Void> granted = new CompletableFuture<>();
+    if (tryTake(bytes)) {
+      granted.complete(null);
+    } else {
+      waiting.add(new Waiter(granted, bytes));
+    }
+    return granted;
+  }
+
+  /** Withdraws a reservation. Returns false if it was granted. */
+  synchronized boolean cancel(CompletableFuture<Void> reservation) {
+    return waiting.removeIf(each -> each.granted() == reservation);
+  }
+
+  void release(int bytes) {
+    List<CompletableFuture<Void>> granted = new ArrayList<>();
+    synchronized (this) {
+      usedBytes -= bytes;
+      waiting.removeIf(each -> tryTake(each.bytes()) && granted.add(each.granted()));
+    }
+    granted.forEach(each -> each.complete(null));
+  }
+
+  /** A body is always granted if it is the only one, whatever the size of the heap. */
+  private boolean tryTake(int bytes) {
+    boolean fits =
+        usedBytes == 0
+            || usedBytes + bytes <= (bytes > LARGE_BYTES ? totalBytes / 4 * 3 : totalBytes);
+    usedBytes += fits ? bytes : 0;
+    return fits;
+  }
+}

@@ -1,5 +1,7 @@
 package io.oncefs.ops.sim.actor;
 
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.common.FileId;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.protocol.FileChange.SetModified;
@@ -7,6 +9,7 @@ import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -119,6 +122,18 @@ public abstract class ActorWorkload {
     return run.await(
             client.session().change(change, MasterReply.Status.class), "a change without faults")
         .status();
+  }
+
+  /** Reads a whole file. */
+  protected final byte[] read(SimClient client, FileId file) {
+    FileReadSession reader = run.await(client.session().reader(file), "a reader");
+    long length = run.await(reader.length(), "the length of a file");
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    if (length > 0) {
+      run.await(reader.read(0, (int) length, length), "a file to be read")
+          .forEach(each -> bytes.writeBytes(each.toBytes()));
+    }
+    return bytes.toByteArray();
   }
 
   protected final void delete(SimClient client, String directory) {

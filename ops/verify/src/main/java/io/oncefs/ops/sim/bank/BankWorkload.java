@@ -1,6 +1,5 @@
 package io.oncefs.ops.sim.bank;
 
-import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.model.Command;
@@ -17,7 +16,6 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -176,17 +174,6 @@ public final class BankWorkload extends ActorWorkload {
       require(found.equals(expected), path(account), "has", found, "instead of", expected);
     }
     runFinalChecks();
-  }
-
-  private byte[] read(SimClient client, FileId file) {
-    FileReadSession reader = run.await(client.session().reader(file), "a reader");
-    long length = run.await(reader.length(), "the length of an account");
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    if (length > 0) {
-      run.await(reader.read(0, (int) length, length), "an account to be read")
-          .forEach(each -> bytes.writeBytes(each.toBytes()));
-    }
-    return bytes.toByteArray();
   }
 
   private Map<Posting, Long> postings(int account, byte[] bytes) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
-import io.oncefs.ops.sim.SimReader;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
@@ -109,7 +108,7 @@ public final class SharedWriterWorkload extends ActorWorkload {
 
   @Override
   public void check(SimClient client) {
-    byte[] content = run.await(SimReader.read(client, file()), PATH + " to be read");
+    byte[] content = read(client, file());
     long[] last = new long[NAMES];
     long offset = 0;
     for (String line : new String(content, UTF_8).lines().toList()) {

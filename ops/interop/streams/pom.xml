@@ -21,6 +21,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-client</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -13,8 +13,8 @@ class PlanTest {
   @Test
   void seedsCoverEveryCombinationOfWorkloadAndFaults() {
     Set<SimulationPlan> plans = new HashSet<>();
-    // The workloads from EDITS on run only when they are named.
-    int all = (Workload.values().length - 8) * FaultMix.values().length;
+    // Ten workloads rotate. Those from EDITS on run only when they are named.
+    int all = 10 * FaultMix.values().length;
     for (long seed = 1; seed <= all; seed++) {
       plans.add(SimulationPlan.ofSeed(seed, null, null, 10));
     }

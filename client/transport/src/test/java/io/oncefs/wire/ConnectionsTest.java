@@ -28,11 +28,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks which connections to a gRPC port are accepted, refused and closed. */
 @Timeout(60)
+@Tag("long")
 class ConnectionsTest {
   private static final ChunkReply REPLY = new Refused(Refused.Code.INVALID, 0, "answered");
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();

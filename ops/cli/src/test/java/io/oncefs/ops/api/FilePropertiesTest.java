@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -52,6 +53,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Ids, attributes, quotas, retention and replication, through the public API. */
 @Timeout(60)
+@Tag("long")
 class FilePropertiesTest {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);
 

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the {@code java.nio.file} provider with the default file system on random operations.
  */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("long")
 class NioModelTest {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
 

@@ -30,12 +30,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests transactions that are committed in their targets' tails, through the public API. */
 @Timeout(180)
+@Tag("long")
 class SmallTransactionsTest {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);
 

@@ -18,12 +18,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Compares {@code snapshot diff} and the totals of {@code df} with a model, after seeded changes.
  */
+@Tag("long")
 class SnapshotDiffTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
 

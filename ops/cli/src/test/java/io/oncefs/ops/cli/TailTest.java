@@ -8,12 +8,14 @@ import io.oncefs.ops.cluster.JavaCommand;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests {@code tail} in a separate process, because it writes directly to standard output. */
 @Timeout(120)
+@Tag("long")
 class TailTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
   private final OnceFs fs = cluster.fs();

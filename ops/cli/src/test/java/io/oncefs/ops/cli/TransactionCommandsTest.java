@@ -14,11 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code oncefs txn}, and what the admin pages show of transactions. */
+@Tag("long")
 class TransactionCommandsTest {
 
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);

@@ -45,10 +45,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests how chunkservers check chunk tokens, on the gRPC port and on the bulk port. */
+@Tag("long")
 class ChunkTokensTest {
   @RegisterExtension
   static final SecureCluster CLUSTER =

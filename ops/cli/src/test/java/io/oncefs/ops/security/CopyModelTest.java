@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Several users copy, overwrite and restore random trees. The model says what each other user may
  * do with a path. {@code -Doncefs.test.copy.seeds} runs more seeds.
  */
+@Tag("long")
 class CopyModelTest {
   @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
 

@@ -24,12 +24,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ids lead only to files that the user has found, and open streams do not notice that. */
+@Tag("long")
 class FileHandlesTest {
   @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
 

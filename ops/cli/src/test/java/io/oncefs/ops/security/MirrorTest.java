@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Mirrors between two secure clusters with different certificate authorities. */
+@Tag("long")
 class MirrorTest {
   @RegisterExtension static final SecureCluster EAST = new SecureCluster(1, 2, Map.of());
   @RegisterExtension static final SecureCluster WEST = new SecureCluster(1, 2, Map.of());

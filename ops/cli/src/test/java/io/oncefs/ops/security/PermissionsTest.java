@@ -32,9 +32,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("long")
 class PermissionsTest {
   @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
 

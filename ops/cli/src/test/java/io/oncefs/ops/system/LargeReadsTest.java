@@ -25,10 +25,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests large reads through the bulk port, and when another program holds that port. */
+@Tag("long")
 class LargeReadsTest {
   @TempDir private static Path directory;
 

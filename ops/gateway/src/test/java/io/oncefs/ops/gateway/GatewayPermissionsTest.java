@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
@@ -49,6 +50,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Permissions and quotas of several users, through a gateway of a secure cluster. */
+@Tag("long")
 class GatewayPermissionsTest {
   @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
 

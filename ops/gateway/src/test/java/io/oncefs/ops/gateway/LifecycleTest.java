@@ -43,6 +43,7 @@ import software.amazon.awssdk.services.s3.model.Tag;
 /**
  * Lifecycle rules on a secure cluster with two gateways, in virtual time that starts in the future.
  */
+@org.junit.jupiter.api.Tag("long")
 class LifecycleTest {
   @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
 

@@ -64,6 +64,7 @@ import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 import software.amazon.awssdk.transfer.s3.S3TransferManager;
 
 /** The AWS SDK for Java with its default settings, compared with simple models. */
+@org.junit.jupiter.api.Tag("long")
 class SdkCallsTest {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
 

@@ -9,9 +9,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import org.junit.jupiter.api.Tag;
 
 /** Checks dependencies against the tables in {@link Layer} and {@link Library}. */
 @AnalyzeClasses(packages = Layer.ROOT, importOptions = ProductionClasses.class)
+@Tag("long")
 class ArchitectureTest {
 
   @ArchTest

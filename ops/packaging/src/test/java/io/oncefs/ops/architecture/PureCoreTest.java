@@ -14,6 +14,7 @@ import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Random;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that cores are functions of their inputs. They may use value types such as {@code
@@ -21,6 +22,7 @@ import java.util.random.RandomGenerator;
  * logs or does I/O.
  */
 @AnalyzeClasses(packages = Layer.ROOT, importOptions = ProductionClasses.class)
+@Tag("long")
 class PureCoreTest {
 
   private static final String[] CORES = {

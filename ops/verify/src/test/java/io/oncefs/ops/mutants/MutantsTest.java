@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Checks that all mutants apply, and that some are killed. {@code oncefs mutants} runs all of them.
  */
+@Tag("long")
 class MutantsTest {
   private static final Path SOURCES = Path.of("").toAbsolutePath().getParent().getParent();
   private static final Path MUTANTS = SOURCES.resolve("ops").resolve("mutants");

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,42 +28,50 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void editedFilesMatchTheModel() throws InterruptedException {
     run(Workload.EDITS, 12, 1);
   }
 
   @Test
+  @Tag("long")
   void everyTransferIsInBothFilesOnceOrInNeither() throws InterruptedException {
     run(Workload.BANK, 12, 1);
   }
 
   @Test
+  @Tag("long")
   void noChunkIsLostInATierOrLeftInIt() throws InterruptedException {
     run(Workload.TIERS, 4, 1);
   }
 
   @Test
+  @Tag("long")
   void noChunkIsLostInAStripe() throws InterruptedException {
     run(Workload.CODES, 4, 1);
   }
 
   @Test
+  @Tag("long")
   void replayingAFeedReproducesItsTree() throws InterruptedException {
     run(Workload.FEED, 6, 1);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"BANK_MIRROR", "EDITS_MIRROR"})
+  @Tag("long")
   void aMirrorIsAlwaysAPrefixOfItsSource(Workload workload) throws InterruptedException {
     run(workload, 2, 1);
   }
 
   @Test
+  @Tag("long")
   void gatewaysThatShareAWriterStoreEachSequenceOnce() throws InterruptedException {
     run(Workload.SHARED, 12, 1);
   }
 
   @Test
+  @Tag("long")
   void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
     run(Workload.UPGRADE, 8, 1);
   }
@@ -121,18 +130,21 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void aChunkNoLongerCountsAsDamagedOnceItHasNewReplicas() {
     SimulationPlan plan = new SimulationPlan(Workload.TIERS, FaultMix.NETWORK, 10);
     assertEquals(List.of(), new Simulation(518, plan).run().anomalies());
   }
 
   @Test
+  @Tag("long")
   void aDeletedChunkLeavesNoObjectFromBeforeARestore() {
     SimulationPlan plan = new SimulationPlan(Workload.TIERS, FaultMix.MASTERS, 10);
     assertEquals(List.of(), new Simulation(3171, plan).run().anomalies());
   }
 
   @Test
+  @Tag("long")
   void aRestoredTailWaitsForAStripeThatWasReadBadlyOnce() {
     SimulationPlan plan = new SimulationPlan(Workload.CODES, FaultMix.DAMAGE, 10);
     assertEquals(List.of(), new Simulation(67, plan).run().anomalies());

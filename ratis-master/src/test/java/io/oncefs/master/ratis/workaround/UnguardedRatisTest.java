@@ -31,6 +31,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that it names may no longer be needed.
  */
 @Timeout(60)
+@Tag("long")
 class UnguardedRatisTest {
   private static final LogEntryProto FIRST = entry(1, 0);
   private static final LogEntryProto SECOND = entry(1, 1);

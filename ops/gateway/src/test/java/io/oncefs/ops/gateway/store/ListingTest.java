@@ -20,10 +20,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A listing equals what a sorted set of the same keys gives, from every position. */
+@Tag("long")
 class ListingTest {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
 

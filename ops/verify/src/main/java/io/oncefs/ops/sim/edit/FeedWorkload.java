@@ -158,6 +158,23 @@ public final class FeedWorkload extends EditWorkload {
       }
     }
     checkEdits(Objects.requireNonNull(complete).replayed);
+    checkRenameDuringListing(client);
+  }
+
+  /**
+   * Moves a directory from the end of the tree to its start while a new watcher lists it. The other
+   * watchers often begin their listings again, which would hide a lost directory.
+   */
+  private void checkRenameDuringListing(SimClient client) {
+    String last = TreeModel.WATCHED + "/zz/a";
+    change(client, id -> new MasterRequest.MakeDirectory(id, last + "/b", true));
+    Watcher watcher = new Watcher(this, client, TreeModel.WATCHED, null);
+    for (int pages = 2 + cluster.scheduler.random().nextInt(3); pages > 0; pages--) {
+      watcher.readPage(run);
+    }
+    change(client, id -> new MasterRequest.Rename(id, last, TreeModel.WATCHED + "/0", false));
+    watcher.readToTheEnd(run);
+    checkDirectories(watcher);
   }
 
   private void checkDirectories(Watcher watcher) {

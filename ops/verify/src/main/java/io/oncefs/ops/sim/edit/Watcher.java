@@ -57,12 +57,21 @@ final class Watcher extends Actor {
   /** Reads until nothing is left. Call it when the faults and the changes have stopped. */
   void catchUp(ActorWorkload.Run run) {
     reader = null;
+    readToTheEnd(run);
+  }
+
+  /** Like {@link #catchUp}, but continues a listing instead of beginning it again. */
+  void readToTheEnd(ActorWorkload.Run run) {
     for (int steps = 0; reader == null || !reader.isCaughtUp(); steps++) {
       Checks.invariant(steps < 10_000, "the watcher of %s does not catch up", path);
-      CompletableFuture<Boolean> done = new CompletableFuture<>();
-      step(0, false, () -> done.complete(true));
-      run.await(done, "a page of the feed of " + path);
+      readPage(run);
     }
+  }
+
+  void readPage(ActorWorkload.Run run) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    step(0, false, () -> done.complete(true));
+    run.await(done, "a page of the feed of " + path);
   }
 
   private void step(long waitMillis, boolean mayStop, Runnable then) {

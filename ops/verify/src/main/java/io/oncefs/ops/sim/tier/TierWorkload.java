@@ -206,18 +206,23 @@ public class TierWorkload extends EditWorkload {
   private void writeLateFile(SimClient client) {
     lateContent = new byte[400 + random.nextInt(20_000)];
     random.nextBytes(lateContent);
+    lateFile = write(client, LATE_FILE, lateContent);
+  }
+
+  private FileId write(SimClient client, String path, byte[] content) {
     FileId file =
         change(
                 client,
                 id ->
                     new MasterRequest.CreateFile(
-                        id, LATE_FILE, new FileOptions(3, 2, 64 << 10), true, true))
+                        id, path, new FileOptions(3, 2, 64 << 10), true, true))
             .file();
-    lateFile = file;
+
     AppendSession writer =
         run.await(client.session().appender(file, SimClient.WRITER_SETTINGS), "a writer");
     run.await(
-        writer.append(0, Slice.of(lateContent), ChunkRequest.AppendRecord.ANY_LENGTH), "an append");
+        writer.append(0, Slice.of(content), ChunkRequest.AppendRecord.ANY_LENGTH), "an append");
+    return file;
   }
 
   @Override
@@ -254,8 +259,38 @@ public class TierWorkload extends EditWorkload {
     }
   }
 
+  /**
+   * Reads a cold file that no chunkserver has cached while the bucket returns wrong bytes. The read
+   * may fail, but must not return them. The readers of the workload rarely meet this case.
+   */
+  private void readBadly(SimClient client) {
+    String path = "/unread";
+    byte[] content = new byte[1_000];
+    random.nextBytes(content);
+    FileId file = write(client, path, content);
+    change(client, id -> new FileChange.SetPolicy(id, path, new Policy(tiers.get(0), 0)));
+    seal(client, path);
+    run.stepFor(10 * SECOND, path + " to move");
+    FileReadSession reader = run.await(client.session().reader(file), "a reader");
+    cluster.bucket.setFaults(Set.of(BucketFault.BAD_READ), 0.5);
+    List<Slice> read =
+        run.await(
+            reader
+                .read(0, content.length, content.length)
+                .exceptionally(failed -> List.of(Slice.of(content))),
+            path + " to be read");
+    cluster.bucket.setFaults(Set.of(), 0);
+    if (!read.equals(List.of(Slice.of(content)))) {
+      run.anomaly("a reader of " + path + " got wrong bytes from the bucket");
+    }
+    delete(client, path);
+  }
+
   @Override
   public void deleteAll(SimClient client) {
+    if (ErasureCode.named(tiers.get(0)) == null) {
+      readBadly(client);
+    }
     super.deleteAll(client);
     delete(client, LATE_FILE);
   }

@@ -7,6 +7,7 @@ import io.oncefs.common.WriterId;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.protocol.FileLayout;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -244,9 +245,11 @@ final class WriterCall {
   private boolean mayBeCutOff() {
     Map.Entry<Long, ModelFile.Placed> previous = file.recordsOf(writer).lowerEntry(sequence);
     Map.Entry<Long, ModelFile.Placed> next = file.recordsOf(writer).higherEntry(sequence);
+    // The offset of a record that follows a later truncation says nothing about this one.
+    boolean bounded = next != null && next.getValue().version() <= after.version();
     return after.version() > FileLayout.Truncations.CUTS_MAX
         || file.wasCutBelow(
-            next == null ? Long.MAX_VALUE : next.getValue().offset() + 1,
+            bounded ? Objects.requireNonNull(next).getValue().offset() + 1 : Long.MAX_VALUE,
             previous == null ? 0 : previous.getValue().version(),
             after.version());
   }

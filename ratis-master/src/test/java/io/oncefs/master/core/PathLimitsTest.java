@@ -26,10 +26,12 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Checks that no move creates a path beyond the limits. */
+@Tag("long")
 class PathLimitsTest {
   private final Fixture state = new Fixture();
 

@@ -29,9 +29,11 @@ import io.oncefs.protocol.MasterRequest.SettledOrder;
 import io.oncefs.protocol.MasterRequest.SettledOrder.Kind;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the index of valid replicas by store against a scan of all chunks. */
+@Tag("long")
 class ValidByStoreTest {
   private static final int STORES = 5;
   private static final ChunkId FIRST = new ChunkId(1);

@@ -22,12 +22,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests masters on mount points, relative paths and symbolic links. */
+@Tag("long")
 class RealDirectoriesTest {
   private static final MasterQuorum QUORUM = MasterQuorum.of(TestQuorum.CLUSTER, List.of("a:9641"));
   private static final Member SELF = QUORUM.members().get(0);

@@ -27,10 +27,12 @@ import java.nio.file.Path;
 import java.util.Date;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @SuppressWarnings("JavaUtilDate")
+@Tag("long")
 class JwtVerifierTest {
   private static final long NOW = 1_800_000_000_000L;
 

@@ -19,10 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a real process while it commits, and checks the store that it leaves. */
+@Tag("long")
 class KilledProcessTest {
   private static final int CHUNKS = 4;
 

@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -52,6 +53,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Truncate, trim, concat, clone, finish and snapshots, through the public API. */
 @Timeout(60)
+@Tag("long")
 class FileEditsTest {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);
 

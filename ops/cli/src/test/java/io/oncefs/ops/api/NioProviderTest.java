@@ -59,6 +59,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -66,6 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the {@code java.nio.file} provider does that the default file system cannot show. */
 @Timeout(120)
+@Tag("long")
 class NioProviderTest {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
 

@@ -31,12 +31,14 @@ import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Transactions through the public API. */
 @Timeout(60)
+@Tag("long")
 class TransactionsTest {
 
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);

@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that change existing files, and how the other commands show the result. */
+@Tag("long")
 class FileChangeCommandsTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
 

@@ -9,10 +9,12 @@ import io.oncefs.ops.cluster.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What one command prints, the next accepts. */
+@Tag("long")
 class PrintedNamesTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
 

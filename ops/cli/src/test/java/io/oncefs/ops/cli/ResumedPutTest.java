@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that {@code put --writer} resumes only its own upload of the same file. */
+@Tag("long")
 class ResumedPutTest {
   private static final int RECORD = 1 << 20;
   private static final int LENGTH = 2 * RECORD + RECORD / 2;

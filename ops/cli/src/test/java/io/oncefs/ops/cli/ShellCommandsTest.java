@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands and options that users of coreutils and {@code hdfs dfs} expect. */
+@Tag("long")
 class ShellCommandsTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
 

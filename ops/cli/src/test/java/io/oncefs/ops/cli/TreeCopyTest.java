@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code put -r}, {@code get -r} and {@code cp}. */
+@Tag("long")
 class TreeCopyTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
 

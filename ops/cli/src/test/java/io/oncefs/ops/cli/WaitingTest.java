@@ -9,12 +9,14 @@ import io.oncefs.ops.cluster.LocalCluster;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a command whose cluster is unavailable for a while. */
 @Timeout(120)
+@Tag("long")
 class WaitingTest {
   private static final String LONG_TIMEOUT = "-Doncefs.client.request-timeout=2m";
 

@@ -38,10 +38,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Bearer tokens, the errors of TLS, and the limit of connections. */
+@Tag("long")
 class AuthenticationTest {
   @RegisterExtension
   static final SecureCluster CLUSTER =

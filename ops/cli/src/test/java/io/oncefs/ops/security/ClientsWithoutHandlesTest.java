@@ -10,10 +10,12 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.wire.client.GrpcMasterCalls;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clients of version 0.1.0 present no file handles, and send their reads to any master. */
+@Tag("long")
 class ClientsWithoutHandlesTest {
   @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(3, 2, Map.of());
 

@@ -8,13 +8,13 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Random;
 import java.util.random.RandomGenerator;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that cores are functions of their inputs. They may use value types such as {@code
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
  * logs or does I/O.
  */
 @AnalyzeClasses(packages = Layer.ROOT, importOptions = ProductionClasses.class)
-@Tag("long")
+@ArchTag("long")
 class PureCoreTest {
 
   private static final String[] CORES = {

@@ -18,9 +18,11 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that payload stays readable as it moves from the write buffer to files and rows. */
+@Tag("long")
 class WriteBufferTest {
   private static final ChunkId CHUNK = new ChunkId(7);
   private static final int BLOCK = BlockPool.BLOCK_BYTES;

@@ -11,10 +11,12 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that servers can start from a prepared state, serve it and change it. */
+@Tag("long")
 class PreparedStatesTest {
   @TempDir private Path directory;
 

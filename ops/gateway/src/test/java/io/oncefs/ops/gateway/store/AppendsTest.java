@@ -19,11 +19,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 
 /** Two gateways that share nothing but the cluster append each request once. */
+@Tag("long")
 class AppendsTest {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
 

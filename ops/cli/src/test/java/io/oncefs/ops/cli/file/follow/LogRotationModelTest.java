@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs random schedules of writes, rotations, pauses, kills and outages, and compares what is
  * shipped with what was written. The reader also runs between the steps of a rotation.
  */
+@Tag("long")
 class LogRotationModelTest {
   private static final int SEEDS = Integer.getInteger("oncefs.test.seeds", 60);
   private static final int STEPS = 40;

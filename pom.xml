@@ -751,6 +751,13 @@
       </modules>
     </profile>
     <profile>
+      <!-- Adds the harness of ops/bench/compare, with BookKeeper, Kafka and HDFS. -->
+      <id>peers</id>
+      <modules>
+        <module>ops/bench/peers</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- For quick iteration: compiles and tests, but skips the static checks. It has its own output directory,
          because a later full build would otherwise find everything compiled and check nothing. -->
       <id>quick</id>

@@ -1,0 +1,35 @@
+package io.oncefs.peers.compare;
+
+import io.oncefs.peers.worker.Work;
+import java.util.List;
+
+/** What OnceFS is compared with. The order is that of the measurements. */
+enum Peer {
+  /** A second cluster, which checks the method. */
+  SELF("OnceFS", Work.APPEND_256),
+  MACHINE("Disk and loopback", Work.APPEND_256, Work.APPEND_16, Work.APPEND_1),
+  SECURE("OnceFS without TLS", Work.APPEND_256, Work.READ_WARM),
+  KAFKA("Kafka", Work.APPEND_256, Work.TRANSACTION),
+  HDFS("HDFS", Work.WRITE, Work.READ_WARM, Work.READ_COLD, Work.STAT, Work.CREATE, Work.SMALL_FILE),
+  MINIO("MinIO", Work.PUT_SMALL, Work.GET_SMALL, Work.PUT_LARGE, Work.GET_LARGE),
+  /** Comes last, because the kills add a fourth chunkserver. */
+  BOOKKEEPER(
+      "BookKeeper", Work.APPEND_256, Work.APPEND_16, Work.APPEND_1, Work.RANDOM_READ, Work.KILL);
+
+  private final String title;
+  private final List<Work> works;
+
+  Peer(String title, Work... works) {
+    this.title = title;
+    this.works = List.of(works);
+  }
+
+  String title() {
+    return title;
+  }
+
+  /** Returns the work that the table compares with this peer. */
+  List<Work> works() {
+    return works;
+  }
+}

@@ -1,0 +1,122 @@
+package io.oncefs.peers.sides;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsBuilder;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.peers.worker.Ports;
+import io.oncefs.peers.worker.Servers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A local cluster with the default settings, which is started with the commands of an installation.
+ */
+final class OnceFsCluster {
+  private static final int MASTERS = 3;
+  private static final int PORTS_PER_SERVER = 3;
+
+  private final Servers commands;
+  private final Path launcher;
+  private final Path home;
+  private int chunkservers;
+
+  OnceFsCluster(Servers commands, Path installation, Path home) {
+    this.commands = commands;
+    this.launcher = installation.resolve("bin/oncefs");
+    this.home = home;
+  }
+
+  /**
+   * Starts the masters and three chunkservers, and returns a client. With TLS, that is an ordinary
+   * user.
+   */
+  OnceFs start(boolean secure) throws Exception {
+    int port = Ports.take(MASTERS * PORTS_PER_SERVER);
+    String[] bootstrap = {
+      "bootstrap-quorum", "--local=" + MASTERS, "--port=" + port, "--dir=" + home, "--secure"
+    };
+    run(Arrays.copyOf(bootstrap, bootstrap.length - (secure ? 0 : 1)));
+    runChunkservers(3);
+    OnceFsBuilder client =
+        OnceFs.builder(
+            IntStream.range(0, MASTERS)
+                .mapToObj(master -> "127.0.0.1:" + (port + master * PORTS_PER_SERVER))
+                .collect(Collectors.joining(",")));
+    if (secure) {
+      // An administrator would skip the permission checks.
+      run("pki", "issue", home.resolve("pki").toString(), "--name", "bench");
+      run("chmod", "1777", "/");
+      client.tls(home.resolve("pki/users/bench"));
+    }
+    return client.connect();
+  }
+
+  /** Restarts the chunkservers that were killed, and adds new ones up to the count. */
+  void runChunkservers(int count) throws Exception {
+    if (count == chunkservers) {
+      run("add-chunkserver", "--existing", "--dir=" + home);
+    } else {
+      run(
+          "add-chunkserver",
+          "--count=" + count,
+          "--port=" + Ports.take(count * PORTS_PER_SERVER),
+          "--dir=" + home);
+      chunkservers = count;
+    }
+  }
+
+  /** Starts a gateway that requires signed requests, and returns a client for it. */
+  S3Objects startGateway() throws Exception {
+    String key = run("access-key", "create", "bench");
+    int port = Ports.take(PORTS_PER_SERVER);
+    run("add-gateway", "--port=" + port, "--dir=" + home);
+    return S3Objects.connect(
+        commands, port, variable(key, "AWS_ACCESS_KEY_ID"), variable(key, "AWS_SECRET_ACCESS_KEY"));
+  }
+
+  private static String variable(String exports, String name) {
+    return Pattern.compile(name + "=(\\S+)")
+        .matcher(exports)
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1);
+  }
+
+  /** Returns the process id of each running server, by a name such as chunkserver-20009. */
+  Map<String, Long> pids() throws IOException {
+    DeploymentHome deployment = new DeploymentHome(home);
+    Map<String, Long> pids = new TreeMap<>();
+    for (String name : deployment.started()) {
+      deployment.pid(name).running().ifPresent(process -> pids.put(name, process.pid()));
+    }
+    return pids;
+  }
+
+  /** Kills the servers. Their data is not needed again. */
+  void stop() throws IOException {
+    // The command that is running may be about to start a server.
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    commands.stop();
+    pids().values().forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+  }
+
+  private String run(String... arguments) throws IOException, InterruptedException {
+    ProcessBuilder command = new ProcessBuilder(launcher.toString());
+    command.command().addAll(List.of(arguments));
+    command.environment().put("XDG_CONFIG_HOME", home.toString());
+    Path configuration = new DeploymentHome(home).configuration();
+    if (Files.exists(configuration)) {
+      command.environment().put("ONCEFS_CONFIG", configuration.toString());
+    }
+    return commands.run(arguments[0], command);
+  }
+}

@@ -1,0 +1,247 @@
+package io.oncefs.peers.sides;
+
+import io.oncefs.client.Appender;
+import io.oncefs.client.FileSettings;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.ReadChannel;
+import io.oncefs.client.Transaction;
+import io.oncefs.peers.worker.Appends;
+import io.oncefs.peers.worker.Kills;
+import io.oncefs.peers.worker.Loops;
+import io.oncefs.peers.worker.Servers;
+import io.oncefs.peers.worker.Side;
+import io.oncefs.peers.worker.Work;
+import io.oncefs.peers.worker.Worker;
+import io.oncefs.peers.worker.Workload;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/** OnceFS through the Java client, and through a gateway for S3. */
+public final class OnceFsSide implements Side {
+  private static final int REPLICAS = 3;
+  private static final String SEQUENTIAL = "/sequential";
+
+  private final Servers commands;
+  private final OnceFsCluster cluster;
+  private final boolean secure;
+  private @Nullable OnceFs client;
+  private @Nullable S3Objects gateway;
+  private int opened;
+
+  private OnceFsSide(Path directory, Path installation, boolean secure) {
+    this.commands = new Servers(directory);
+    this.cluster = new OnceFsCluster(commands, installation, directory.resolve("cluster"));
+    this.secure = secure;
+  }
+
+  /** Takes the data directory, the installation, and whether to use TLS. */
+  public static void main(String[] args) {
+    Worker.serve(new OnceFsSide(Path.of(args[0]), Path.of(args[1]), Boolean.parseBoolean(args[2])));
+  }
+
+  @Override
+  public void start() throws Exception {
+    client = cluster.start(secure);
+  }
+
+  private OnceFs fs() {
+    return Objects.requireNonNull(client);
+  }
+
+  @Override
+  public Workload open(Work work) throws Exception {
+    String path = newPath();
+    return switch (work) {
+      case APPEND_1, APPEND_16, APPEND_256 ->
+          Appends.workload(work, new LogFile(path, work == Work.APPEND_1));
+      case TRANSACTION -> transactions(path);
+      case WRITE ->
+          Loops.once(() -> write(path, Work.LARGE_BYTES))
+              .withPrepare(() -> delete(path))
+              .withFinish(() -> delete(path));
+      case READ_WARM -> Loops.serial(sequentialRead());
+      case READ_COLD -> Loops.once(sequentialRead()).withPrepare(commands::evictFromPageCache);
+      case RANDOM_READ -> randomReads(path);
+      case STAT -> stats(path);
+      case CREATE ->
+          Loops.parallel((thread, number) -> fs().create(path + "/" + thread + "/" + number));
+      case SMALL_FILE -> smallFiles(path);
+      case PUT_SMALL, GET_SMALL, PUT_LARGE, GET_LARGE -> objects(work);
+      case KILL -> Kills.workload(new SpareChunkserver());
+    };
+  }
+
+  private String newPath() {
+    return "/work-" + ++opened;
+  }
+
+  private Workload transactions(String path) {
+    byte[] record = Work.content(Work.RECORD_BYTES);
+    LongAdder committed = new LongAdder();
+    List<String> targets = List.of(path + "/debits", path + "/credits");
+    return Loops.parallel(
+            (thread, number) -> {
+              try (Transaction transaction = fs().transaction("client-" + thread, number)) {
+                for (String each : targets) {
+                  transaction.append(each, record);
+                }
+                transaction.commit();
+                committed.increment();
+              }
+            })
+        .withFinish(
+            () -> {
+              for (String each : targets) {
+                Work.check(
+                    "the length of " + each, committed.sum() * record.length, fs().length(each));
+              }
+              delete(path);
+            });
+  }
+
+  private long write(String path, long bytes) throws IOException {
+    try (Appender appender = fs().appender(path).open();
+        OutputStream out = appender.outputStream()) {
+      return Loops.write(out, bytes);
+    }
+  }
+
+  private Callable<Long> sequentialRead() throws IOException {
+    if (!fs().exists(SEQUENTIAL)) {
+      write(SEQUENTIAL, Work.SEQUENTIAL_BYTES);
+    }
+    return () -> Loops.drain(fs().open(SEQUENTIAL), Work.SEQUENTIAL_BYTES);
+  }
+
+  private Workload randomReads(String path) throws IOException {
+    write(path, Work.LARGE_BYTES);
+    ReadChannel channel = fs().channel(path);
+    return Loops.parallel(
+            (thread, number) -> {
+              long offset =
+                  ThreadLocalRandom.current().nextLong(Work.LARGE_BYTES / Work.SMALL_BYTES)
+                      * Work.SMALL_BYTES;
+              Work.check(
+                  "the length read",
+                  Work.SMALL_BYTES,
+                  channel.read(ByteBuffer.allocate(Work.SMALL_BYTES), offset));
+            })
+        .withFinish(
+            () -> {
+              channel.close();
+              delete(path);
+            });
+  }
+
+  private Workload stats(String path) throws IOException {
+    for (int name = 0; name < Work.LOOKUP_NAMES; name++) {
+      fs().create(path + "/" + name);
+    }
+    return Loops.parallel((thread, number) -> fs().stat(path + "/" + number % Work.LOOKUP_NAMES));
+  }
+
+  private Workload smallFiles(String path) {
+    byte[] content = Work.content(Work.SMALL_BYTES);
+    return Loops.parallel(
+        (thread, number) ->
+            fs().newFile(path + "/" + thread + "/" + number)
+                .put(new ByteArrayInputStream(content)));
+  }
+
+  private Workload objects(Work work) throws Exception {
+    if (gateway == null) {
+      gateway = cluster.startGateway();
+    }
+    return gateway.open(work, () -> fs().emptyTrash("/"));
+  }
+
+  private void delete(String path) throws IOException {
+    if (fs().exists(path)) {
+      fs().delete(path, true);
+      fs().emptyTrash(path);
+    }
+  }
+
+  @Override
+  public Map<String, Long> servers() throws IOException {
+    return cluster.pids();
+  }
+
+  @Override
+  public void stop() throws IOException {
+    cluster.stop();
+  }
+
+  private final class LogFile implements Appends.Log {
+    private final String path;
+    private final Appender appender;
+
+    /** Whether to use the blocking call, as an application with one outstanding append would. */
+    private final boolean blocking;
+
+    LogFile(String path, boolean blocking) throws IOException {
+      this.path = path;
+      this.appender = fs().appender(path).open();
+      this.blocking = blocking;
+    }
+
+    @Override
+    public CompletableFuture<?> append(byte[] record) throws IOException {
+      return blocking
+          ? CompletableFuture.completedFuture(appender.append(record))
+          : appender.appendAsync(record);
+    }
+
+    @Override
+    public long delete() throws IOException {
+      appender.close();
+      long records = fs().length(path) / Work.RECORD_BYTES;
+      OnceFsSide.this.delete(path);
+      return records;
+    }
+  }
+
+  private final class SpareChunkserver implements Kills.Cluster {
+    private String path = "";
+
+    @Override
+    public Appends.Log restore() throws Exception {
+      cluster.runChunkservers(REPLICAS + 1);
+      commands.await("the masters to use every chunkserver", this::usesEveryChunkserver);
+      path = newPath();
+      return new LogFile(path, false);
+    }
+
+    private boolean usesEveryChunkserver() throws IOException {
+      String probe = newPath();
+      fs().create(probe, new FileSettings(REPLICAS + 1, 0, 0));
+      fs().append(probe, new byte[1]);
+      int replicas = replicas(probe).size();
+      delete(probe);
+      return replicas == REPLICAS + 1;
+    }
+
+    private List<String> replicas(String file) throws IOException {
+      return fs().locations(file, 0, 1).get(0).servers();
+    }
+
+    /** The first replica is the primary. */
+    @Override
+    public long victim() throws IOException {
+      String address = replicas(path).get(1);
+      return Objects.requireNonNull(
+          servers().get("chunkserver-" + address.substring(address.lastIndexOf(':') + 1)));
+    }
+  }
+}

@@ -1,0 +1,187 @@
+package io.oncefs.peers.kafka;
+
+import io.oncefs.peers.worker.Appends;
+import io.oncefs.peers.worker.Loops;
+import io.oncefs.peers.worker.Ports;
+import io.oncefs.peers.worker.Servers;
+import io.oncefs.peers.worker.Side;
+import io.oncefs.peers.worker.Work;
+import io.oncefs.peers.worker.Worker;
+import io.oncefs.peers.worker.Workload;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Kafka with three nodes that are each a broker and a controller. A record is acknowledged when it
+ * is in the page cache of all three. They do not sync it, as Kafka's manual recommends.
+ */
+public final class KafkaSide implements Side {
+  private static final int NODES = 3;
+
+  private final Servers servers;
+  private String brokers = "";
+  private @Nullable Admin admin;
+
+  private KafkaSide(Path directory) {
+    servers = new Servers(directory);
+  }
+
+  /** Takes the data directory. */
+  public static void main(String[] args) {
+    Worker.serve(new KafkaSide(Path.of(args[0])));
+  }
+
+  @Override
+  public void start() throws Exception {
+    int brokerPort = Ports.take(NODES);
+    int controllerPort = Ports.take(NODES);
+    brokers = "127.0.0.1:" + brokerPort;
+    String voters =
+        IntStream.range(0, NODES)
+            .mapToObj(node -> node + "@127.0.0.1:" + (controllerPort + node))
+            .collect(Collectors.joining(","));
+    String cluster = Uuid.randomUuid().toString();
+    for (int node = 0; node < NODES; node++) {
+      String name = "broker-" + node;
+      String file =
+          servers.write(
+              name + ".properties",
+              "process.roles=broker,controller",
+              "node.id=" + node,
+              "controller.quorum.voters=" + voters,
+              "listeners=PLAINTEXT://127.0.0.1:"
+                  + (brokerPort + node)
+                  + ",CONTROLLER://127.0.0.1:"
+                  + (controllerPort + node),
+              "controller.listener.names=CONTROLLER",
+              "log.dirs=" + name,
+              "min.insync.replicas=" + NODES,
+              "log.segment.delete.delay.ms=1000",
+              // A producer's next transaction waits this long if its last one is still being
+              // completed. The default is 20 ms.
+              "add.partitions.to.txn.retry.backoff.ms=5");
+      servers.run(
+          "format",
+          Servers.java(
+              "256m", "kafka.tools.StorageTool", "format", "--cluster-id=" + cluster, "-c", file));
+      servers.start(name, Servers.java("1g", "kafka.Kafka", file));
+    }
+    admin = Admin.create(Map.of("bootstrap.servers", brokers));
+    servers.await("the brokers", () -> admin().describeCluster().nodes().get().size() == NODES);
+  }
+
+  private Admin admin() {
+    return Objects.requireNonNull(admin);
+  }
+
+  @Override
+  public Workload open(Work work) throws Exception {
+    return work == Work.TRANSACTION
+        ? transactions()
+        : Appends.workload(work, new Partition(work.name()));
+  }
+
+  private Workload transactions() throws Exception {
+    String topic = "transactions";
+    createTopic(topic, 2);
+    List<Producer<byte[], byte[]>> producers = new ArrayList<>();
+    for (int thread = 0; thread < Work.THREADS; thread++) {
+      producers.add(
+          producer(Map.of("transactional.id", "client-" + thread, "retry.backoff.ms", "5")));
+      producers.get(thread).initTransactions();
+    }
+    byte[] record = Work.content(Work.RECORD_BYTES);
+    return Loops.parallel(
+            (thread, number) -> {
+              Producer<byte[], byte[]> producer = producers.get(thread);
+              producer.beginTransaction();
+              for (int partition = 0; partition < 2; partition++) {
+                // The commit throws if a send failed.
+                var unused = producer.send(new ProducerRecord<>(topic, partition, null, record));
+              }
+              producer.commitTransaction();
+            })
+        .withFinish(() -> producers.forEach(Producer::close));
+  }
+
+  private void createTopic(String name, int partitions) throws Exception {
+    admin().createTopics(List.of(new NewTopic(name, partitions, (short) NODES))).all().get();
+  }
+
+  private Producer<byte[], byte[]> producer(Map<String, String> more) {
+    Map<String, Object> settings = new HashMap<>(more);
+    settings.putAll(
+        Map.of("bootstrap.servers", brokers, "acks", "all", "enable.idempotence", "true"));
+    return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  @Override
+  public Map<String, Long> servers() {
+    return servers.pids();
+  }
+
+  @Override
+  public void stop() {
+    servers.stop();
+  }
+
+  private final class Partition implements Appends.Log {
+    private final String topic;
+    // Lingering would gain nothing, because only an acknowledgement causes the next append.
+    private final Producer<byte[], byte[]> producer =
+        producer(Map.of("linger.ms", "0", "batch.size", "262144"));
+
+    Partition(String topic) throws Exception {
+      this.topic = topic;
+      createTopic(topic, 1);
+    }
+
+    @Override
+    public CompletableFuture<?> append(byte[] record) {
+      CompletableFuture<RecordMetadata> acknowledged = new CompletableFuture<>();
+      var unused =
+          producer.send(
+              new ProducerRecord<>(topic, 0, null, record),
+              (metadata, failure) -> {
+                if (failure == null) {
+                  acknowledged.complete(metadata);
+                } else {
+                  acknowledged.completeExceptionally(failure);
+                }
+              });
+      return acknowledged;
+    }
+
+    @Override
+    public long delete() throws Exception {
+      producer.close();
+      TopicPartition partition = new TopicPartition(topic, 0);
+      long records =
+          admin()
+              .listOffsets(Map.of(partition, OffsetSpec.latest()))
+              .partitionResult(partition)
+              .get()
+              .offset();
+      admin().deleteTopics(List.of(topic)).all().get();
+      return records;
+    }
+  }
+}

@@ -22,7 +22,7 @@ record Alternation(int pairs, Duration slice, Duration warmUpMax) {
    * A side is warm when its JIT compilers take less than this share of its CPU time in two slices
    * in a row.
    */
-  private static final double COMPILER_SHARE_MAX = 0.05;
+  private static final double COMPILER_SHARE_MAX = 0.1;
 
   Result measure(Work work, Contender ours, Contender theirs)
       throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.io.MoreFiles;
 import io.oncefs.peers.worker.Slice;
 import io.oncefs.peers.worker.Work;
+import io.oncefs.peers.worker.Worker;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -83,11 +84,13 @@ final class WorkerProcess implements Contender, AutoCloseable {
 
   private List<String> ask(String command) throws IOException {
     commands.println(command);
-    String answer = answers.readLine();
-    if (answer == null) {
-      throw new IOException("'" + command + "' failed; see " + log);
+    for (String line = answers.readLine(); line != null; line = answers.readLine()) {
+      if (line.startsWith(Worker.ANSWER)) {
+        return List.of(line.substring(Worker.ANSWER.length()).split(" ", -1));
+      }
+      System.err.println(line);
     }
-    return List.of(answer.split(" ", -1));
+    throw new IOException("'" + command + "' failed; see " + log);
   }
 
   @Override

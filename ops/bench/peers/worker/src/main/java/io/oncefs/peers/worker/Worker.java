@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class Worker {
+  /** Begins each answer, because the JVM also prints its own warnings to standard output. */
+  public static final String ANSWER = "> ";
+
   private final Side side;
   private @Nullable Workload workload;
 
@@ -44,7 +47,7 @@ public final class Worker {
     int status = 0;
     try (BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-        answers.println(worker.execute(line.split(" ", -1)));
+        answers.println(ANSWER + worker.execute(line.split(" ", -1)));
       }
     } catch (Exception | Error failed) {
       failed.printStackTrace(System.err);

@@ -1,0 +1,56 @@
+package io.oncefs.peers.compare;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.oncefs.peers.worker.Slice;
+import io.oncefs.peers.worker.Work;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class TableTest {
+  private static List<Turn> turns(double amount, double cpuSeconds, double... seconds) {
+    return Arrays.stream(seconds)
+        .mapToObj(
+            each ->
+                new Turn(new Slice(amount, each), new CpuTimes(Map.of("server", cpuSeconds), 0), 0))
+        .toList();
+  }
+
+  @Test
+  void showsMediansAndTheQuartilesOfThePairs() {
+    Result result =
+        new Result(turns(12_345, 1, 1, 1, 1, 1, 1), turns(12_345, 3, 5, 1, 4, 2, 3), 0, 0);
+
+    assertEquals(
+        "| Stat, x16 | HDFS | 12,300/s | 4,120/s | 3.00 | 2.00 to 4.00 | 81 and 243 µs |",
+        Table.line(new Row(Peer.HDFS, Work.STAT), result));
+  }
+
+  @Test
+  void aLongerPauseGivesARatioBelowOne() {
+    Result result = new Result(turns(1, 1, 0.2), turns(1, 1, 0.05), 0, 0);
+
+    assertEquals(
+        "| Pause after `kill -9` of a replica | BookKeeper | 200 ms | 50 ms | 0.25 | 0.25 to 0.25 |"
+            + "  |",
+        Table.line(new Row(Peer.BOOKKEEPER, Work.KILL), result));
+  }
+
+  @Test
+  void selectsRowsByPeerOrNameAndMeasuresKillsLast() {
+    assertEquals(
+        List.of(
+            "self.append-256",
+            "kafka.append-256",
+            "kafka.transaction",
+            "hdfs.read-cold",
+            "self.kill"),
+        Row.select(List.of("self.kill", "hdfs.read-cold", "kafka", "self")).stream()
+            .map(Row::name)
+            .toList());
+    assertThrows(IllegalArgumentException.class, () -> Row.select(List.of("kafka.stat")));
+  }
+}

@@ -6,7 +6,10 @@ import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.RecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 
-/** Provides the network buffers of gRPC connections. */
+/**
+ * Provides the network buffers of all connections. Netty's default allocator does not pool large
+ * buffers if the heap is 512 MiB or less.
+ */
 public final class BufferAllocator {
   private static final int PAGE_BYTES = 8 << 10;
   private static final int ARENAS = 1;

@@ -16,6 +16,7 @@ import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.wire.BufferAllocator;
 import io.oncefs.wire.BulkFrameHandler;
 import io.oncefs.wire.DeadlineTracker;
 import io.oncefs.wire.ListenerRunner;
@@ -87,6 +88,7 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
               .group(network.threads())
               .channel(network.socketType())
               .option(ChannelOption.TCP_NODELAY, true)
+              .option(ChannelOption.ALLOCATOR, BufferAllocator.POOL)
               .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
               .option(
                   ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(RECEIVED_BYTES))

@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.oncefs.common.HostPort;
 import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.runtime.ConnectionLimit;
+import io.oncefs.wire.BufferAllocator;
 import io.oncefs.wire.BulkFrameHandler;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.TcpKeepalive;
@@ -73,6 +74,7 @@ public final class BulkServer implements AutoCloseable {
             .channelFactory(LimitedAcceptor.listeners(network, limit, channel -> {}))
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.ALLOCATOR, BufferAllocator.POOL)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override

@@ -18,6 +18,12 @@ final class Table {
 
   private static final double GIB = 1 << 30;
 
+  /**
+   * A result is marked if JIT compilers took more than this share of its CPU time, because the
+   * system was still warming up.
+   */
+  private static final double COLD_COMPILER_SHARE = 0.2;
+
   private Table() {}
 
   static String line(Row row, Result result) {
@@ -38,11 +44,15 @@ final class Table {
 
   private static String speed(Work.Unit unit, List<Turn> turns) {
     double rate = median(turns, turn -> turn.slice().rate());
-    return switch (unit) {
-      case OPERATIONS -> figure(rate) + "/s";
-      case BYTES -> figure(rate / 1e6) + " MB/s";
-      case PAUSES -> figure(1e3 / rate) + " ms";
-    };
+    String speed =
+        switch (unit) {
+          case OPERATIONS -> figure(rate) + "/s";
+          case BYTES -> figure(rate / 1e6) + " MB/s";
+          case PAUSES -> figure(1e3 / rate) + " ms";
+        };
+    return median(turns, turn -> turn.cpu().compilers() / turn.cpu().total()) > COLD_COMPILER_SHARE
+        ? speed + " †"
+        : speed;
   }
 
   private static String cpu(Work.Unit unit, Result result) {

@@ -2,6 +2,7 @@ package io.oncefs.peers.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.peers.worker.Slice;
 import io.oncefs.peers.worker.Work;
@@ -27,6 +28,16 @@ class TableTest {
     assertEquals(
         "| Stat, x16 | HDFS | 12,300/s | 4,120/s | 3.00 | 2.00 to 4.00 | 81 and 243 µs |",
         Table.line(new Row(Peer.HDFS, Work.STAT), result));
+  }
+
+  @Test
+  void marksASideThatWasStillCompiling() {
+    List<Turn> cold =
+        List.of(new Turn(new Slice(10, 1), new CpuTimes(Map.of("server", 1.0), 0.3), 0));
+
+    assertTrue(
+        Table.line(new Row(Peer.HDFS, Work.STAT), new Result(turns(10, 1, 1), cold, 0, 0))
+            .contains("| 10/s | 10/s † |"));
   }
 
   @Test

@@ -242,7 +242,7 @@ final class TableQueries {
           Code.INVALID, request.file() + " is trimmed; its first readable offset is " + first);
     }
     ChunkIndex index = new ChunkIndex(rows);
-    List<ChunkInfo> chunks = index.list(request.file(), Math.max(first, request.offset()), max + 1);
+    List<ChunkInfo> chunks = index.list(file, Math.max(first, request.offset()), max + 1);
     ChunkId pinned = file.edits().pinned();
     if (!request.extents() && chunks.isEmpty() && pinned != null) {
       // An older client finds the length and the predecessor of the next tail in the last chunk.

@@ -86,7 +86,19 @@ public final class ChunkIndex {
     return extents(file, offset, max).stream().map(this::info).toList();
   }
 
-  /** Like {@link #list}, but returns the extents with their rows. */
+  /**
+   * Like {@link #list(FileId, long, int)}. Every reader begins by asking for the end of a file. If
+   * the file was only appended to, that is its last chunk, whose row is cached, so no table is
+   * scanned.
+   */
+  public List<ChunkInfo> list(FileRow file, long offset, int max) {
+    ChunkId last = file.lastChunk();
+    return offset == Long.MAX_VALUE && last != null && file.edits().equals(FileEdits.NONE)
+        ? List.of(info(existing(last)))
+        : list(file.id(), offset, max);
+  }
+
+  /** Like {@link #list(FileId, long, int)}, but returns the extents with their rows. */
   public List<FileExtent> extents(FileId file, long offset, int max) {
     ExtentKey from = ExtentKey.first(file);
     long after = offset == Long.MAX_VALUE ? offset : offset + 1;

@@ -1141,6 +1141,17 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Opens a file that this client has just looked up, without another request to the masters. It is
+   * like {@link #channel(String)} at the time of that lookup, so a file that has gone to the trash
+   * since can still be read.
+   *
+   * @throws IsADirectory if it is a directory
+   */
+  public ReadChannel channel(FileInfo file) throws OnceFsException {
+    return readers.channel(file);
+  }
+
+  /**
    * Opens a stream that follows a file. It returns every byte from an offset on, once and in order,
    * and blocks at the end of the file until more is appended. It returns end-of-stream only at the
    * end of a {@linkplain #finish(String) finished} file. It throws {@link Truncated} if bytes that

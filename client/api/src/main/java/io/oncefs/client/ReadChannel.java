@@ -168,6 +168,25 @@ public final class ReadChannel implements SeekableByteChannel {
   }
 
   /**
+   * Like {@link #stream(long)}, but fetches nothing beyond a range, and holds little memory if the
+   * read-ahead is small.
+   *
+   * @param end the offset after the last byte. The stream ends earlier if the file is shorter.
+   * @param aheadBytes how far to read ahead. The stream reads at least one piece of 496 KiB ahead,
+   *     and holds one more.
+   * @throws IllegalArgumentException if {@code from} is negative or beyond {@code end}
+   */
+  public InputStream stream(long from, long end, long aheadBytes)
+      throws ClosedChannelException, OnceFsException {
+    checkOpen();
+    if (from < 0 || from > end) {
+      throw new IllegalArgumentException("there is no range from " + from + " to " + end);
+    }
+    long last = end > knownLength.get() ? Math.min(end, currentLength()) : end;
+    return new ReadStream(file, Math.min(from, last), last, aheadBytes);
+  }
+
+  /**
    * Opens a stream that follows this file, as {@link OnceFs#tail} does. The stream is independent
    * of the channel and must be closed separately.
    *

@@ -34,7 +34,7 @@ final class ReaderFactory {
   }
 
   InputStream stream(FileStatus status) throws OnceFsException {
-    FileReadSession reader = reader(status);
+    FileReadSession reader = reader(DirectoryLister.info(status));
     long length = ExceptionMapper.await(reader.length());
     return new ReadStream(reader, Math.min(reader.firstOffset(), length), length, readAhead);
   }
@@ -78,13 +78,17 @@ final class ReaderFactory {
   }
 
   ReadChannel channel(FileStatus status) throws OnceFsException {
-    return new ReadChannel(reader(status), DirectoryLister.info(status), readAhead);
+    return channel(DirectoryLister.info(status));
   }
 
-  private FileReadSession reader(FileStatus status) throws OnceFsException {
-    if (status.directory()) {
-      throw new IsADirectory(status.path() + " is a directory");
+  ReadChannel channel(FileInfo file) throws OnceFsException {
+    return new ReadChannel(reader(file), file, readAhead);
+  }
+
+  private FileReadSession reader(FileInfo file) throws OnceFsException {
+    if (file.directory()) {
+      throw new IsADirectory(file.path() + " is a directory");
     }
-    return ExceptionMapper.await(session.reader(status.file()));
+    return ExceptionMapper.await(session.reader(NamespaceClient.fileId(file.id())));
   }
 }

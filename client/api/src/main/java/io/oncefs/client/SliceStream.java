@@ -1,7 +1,9 @@
 package io.oncefs.client;
 
 import io.oncefs.common.Slice;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.lang.ref.Cleaner;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -85,6 +87,21 @@ abstract class SliceStream extends InputStream {
     first.slice(offsetInSlice, count).copyTo(target, offset);
     consume(slices, count);
     return count;
+  }
+
+  /** Writes each slice as it has arrived, without copying it into a buffer first. */
+  @Override
+  public final long transferTo(OutputStream out) throws IOException {
+    long start = position;
+    for (Deque<Slice> slices = slices();
+        !slices.isEmpty() || slices.addAll(nextSlices());
+        slices = slices()) {
+      Slice first = slices.element();
+      int count = first.length() - offsetInSlice;
+      out.write(first.array(), first.arrayOffset() + offsetInSlice, count);
+      consume(slices, count);
+    }
+    return position - start;
   }
 
   private void consume(Deque<Slice> slices, int count) {

@@ -32,11 +32,13 @@ import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadChannel;
 import io.oncefs.ops.cli.SharedCluster;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -84,6 +86,37 @@ class FileStreamsTest {
     fs.newFile("/by-id/b").overwrite(true).put(InputStream.nullInputStream());
     assertThrows(NotFound.class, () -> fs.appender(id).open());
     assertThrows(IsADirectory.class, () -> fs.seal(fs.stat("/by-id").id()));
+  }
+
+  @Test
+  void rangesOfSealedAndOpenChunksMatchTheBytesThatWereAppended() throws Exception {
+    Random random = new Random(1);
+    byte[] content = new byte[5 * CHUNK + 1_000];
+    random.nextBytes(content);
+    fs.newFile("/ranges").settings(SMALL_CHUNKS).create();
+    try (AppendStream out = fs.appender("/ranges").open().outputStream()) {
+      out.write(content);
+    }
+    FileInfo file = fs.stat("/ranges");
+    fs.delete("/ranges", false);
+
+    for (int round = 0; round < 100; round++) {
+      int from = random.nextInt(content.length + 100);
+      int end = from + random.nextInt(content.length);
+      ByteArrayOutputStream read = new ByteArrayOutputStream();
+      try (ReadChannel channel = fs.channel(file);
+          InputStream in = channel.stream(from, end, random.nextInt(2 << 20))) {
+        read.write(in.readNBytes(random.nextInt(100)));
+        assertEquals(read.size() + in.transferTo(read), read.size());
+      }
+      assertArrayEquals(
+          Arrays.copyOfRange(
+              content, Math.min(from, content.length), Math.min(end, content.length)),
+          read.toByteArray(),
+          from + " to " + end);
+    }
+    assertThrows(IllegalArgumentException.class, () -> fs.channel(file).stream(2, 1, 0));
+    assertThrows(IsADirectory.class, () -> fs.channel(fs.stat("/")));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.oncefs.ops.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -33,11 +34,13 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -298,6 +301,23 @@ class GatewayTest {
     fs.trim("/bucket/digits", 5);
     assertEquals("206", signed("GET", "/bucket/digits", "", "range", "bytes=5-"));
     assertError("InvalidObjectState", () -> get("digits"));
+  }
+
+  @Test
+  void rangesOfALargeObjectMatchItsBytes() {
+    Random random = new Random(1);
+    byte[] content = new byte[5 << 20];
+    random.nextBytes(content);
+    s3.putObject(put -> put.bucket(B).key("random"), RequestBody.fromBytes(content));
+
+    for (int round = 0; round < 10; round++) {
+      int first = random.nextInt(content.length);
+      int last = random.nextInt(first, content.length);
+      assertArrayEquals(
+          Arrays.copyOfRange(content, first, last + 1),
+          s3.getObjectAsBytes(it -> it.bucket(B).key("random").range("bytes=" + first + "-" + last))
+              .asByteArray());
+    }
   }
 
   @Test

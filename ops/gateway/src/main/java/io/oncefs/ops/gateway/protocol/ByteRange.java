@@ -2,7 +2,6 @@ package io.oncefs.ops.gateway.protocol;
 
 import io.oncefs.client.ReadChannel;
 import io.oncefs.ops.gateway.store.ObjectStore;
-import io.oncefs.ops.gateway.store.RangeStream;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
@@ -13,6 +12,11 @@ import java.util.regex.Pattern;
 /** The bytes of an object from {@code start} to just before {@code end}. */
 record ByteRange(long start, long end) {
   private static final Pattern SINGLE = Pattern.compile("bytes=([^,-]*)-([^,]*)");
+
+  private static final long READ_AHEAD_BYTES = 1536 << 10;
+
+  /** A stream holds its read-ahead, and the piece that is being sent. */
+  private static final long STREAM_BYTES_MAX = 2 << 20;
 
   /** Whether a header asks for one range of bytes. HTTP lets a server ignore any other. */
   static boolean isSingle(String header) {
@@ -56,11 +60,13 @@ record ByteRange(long start, long end) {
 
   /** Returns the memory that reading this range takes. */
   long buffers() {
-    return 2 * Math.min(length(), RangeStream.BUFFER_BYTES);
+    return Math.min(length(), STREAM_BYTES_MAX);
   }
 
   InputStream open(ObjectStore.Opened object) throws IOException {
     ReadChannel channel = object.channel();
-    return channel == null ? InputStream.nullInputStream() : new RangeStream(channel, start, end);
+    return channel == null
+        ? InputStream.nullInputStream()
+        : channel.stream(start, end, READ_AHEAD_BYTES);
   }
 }

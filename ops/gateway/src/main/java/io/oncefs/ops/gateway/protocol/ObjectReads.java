@@ -35,7 +35,7 @@ final class ObjectReads {
 
   private final Exchange exchange;
   private final S3Request request;
-  private final HttpServletResponse response;
+  private final ObjectResponse response;
 
   ObjectReads(Exchange exchange) {
     this.exchange = exchange;
@@ -80,7 +80,7 @@ final class ObjectReads {
     try (InputStream content = bytes.open(opened)) {
       addStoredHeaders(info);
       response.setContentLengthLong(bytes.length());
-      content.transferTo(response.getOutputStream());
+      content.transferTo(response.body());
     }
   }
 

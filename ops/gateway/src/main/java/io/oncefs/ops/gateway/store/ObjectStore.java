@@ -125,8 +125,15 @@ public final class ObjectStore {
   public Opened open(ObjectPath object) throws IOException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       ObjectInfo info = head(object);
+      if (info.file().directory()) {
+        return new Opened(info, null);
+      }
       try {
-        return new Opened(info, info.file().directory() ? null : fs.channel(info.file().id()));
+        ReadChannel channel = fs.channel(info.file());
+        // The file is shorter if it was truncated meanwhile.
+        if (channel.size() >= info.size()) {
+          return new Opened(info, channel);
+        }
       } catch (NotFound replaced) {
         // The file was replaced, so retry with the new one.
       }

@@ -47,10 +47,7 @@ public final class AppendBench {
     return new AppendBench(processes.clock(), plan).run(fs, processes, starts);
   }
 
-  /**
-   * Appends for the given time and deletes the file. The harness for other systems warms up in the
-   * same way.
-   */
+  /** Appends for the given time and deletes the file. */
   public static void warmUp(OnceFs fs, String path, Duration time, Clock clock)
       throws IOException, InterruptedException {
     try (Appender appender = fs.appender(path).open()) {

@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.RecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 
 /**
- * Provides the network buffers of all connections. Netty's default allocator does not pool large
+ * Provides the network buffers of gRPC connections, and of a client's large reads. Netty's default allocator does not pool large
  * buffers if the heap is 512 MiB or less.
  */
 public final class BufferAllocator {

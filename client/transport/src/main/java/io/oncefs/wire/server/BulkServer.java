@@ -11,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.oncefs.common.HostPort;
 import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.runtime.ConnectionLimit;
-import io.oncefs.wire.BufferAllocator;
 import io.oncefs.wire.BulkFrameHandler;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.TcpKeepalive;
@@ -74,7 +73,6 @@ public final class BulkServer implements AutoCloseable {
             .channelFactory(LimitedAcceptor.listeners(network, limit, channel -> {}))
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.ALLOCATOR, BufferAllocator.POOL)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override

@@ -7,8 +7,8 @@ import io.grpc.netty.shaded.io.netty.channel.RecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 
 /**
- * Provides the network buffers of gRPC connections, and of a client's large reads. Netty's default allocator does not pool large
- * buffers if the heap is 512 MiB or less.
+ * Provides the network buffers of gRPC connections, and of a client's large reads. Netty's default
+ * allocator does not pool large buffers if the heap is 512 MiB or less.
  */
 public final class BufferAllocator {
   private static final int PAGE_BYTES = 8 << 10;

@@ -47,8 +47,7 @@ final class Report {
   @Option(
       names = "--vs",
       paramLabel = "FILE",
-      description =
-          "Compare with the results in this file, from an earlier --results.")
+      description = "Compare with the results in this file, from an earlier --results.")
   void versus(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw usageError("--vs must be a file that can be read, not " + file);

@@ -45,7 +45,7 @@ public final class Compare implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "SECONDS",
       description = "The longest warm-up of each side for each row. Default: ${DEFAULT-VALUE}.")
-  private int warmUp = 75;
+  private int warmUp = 150;
 
   @Option(
       names = "--dist",

@@ -7,8 +7,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -109,6 +112,7 @@ public final class Compare implements Callable<Integer> {
             System.getProperty("oncefs.minio"),
             out);
     Files.createDirectories(out);
+    requireSameSettings(workers);
     measure(rows.stream().filter(row -> !Files.exists(file(row))).toList(), workers);
     System.out.println(Table.HEADER);
     for (Row row : rows) {
@@ -121,6 +125,39 @@ public final class Compare implements Callable<Integer> {
     Preconditions.checkArgument(
         Files.exists(home.resolve("lib/oncefs-ops.jar")), "%s is not a OnceFS installation", home);
     return home.toAbsolutePath();
+  }
+
+  /**
+   * Records what is measured, and refuses to mix the results with those of other settings or
+   * another build.
+   */
+  private void requireSameSettings(Workers workers) throws IOException {
+    String settings =
+        String.format(
+            Locale.ROOT,
+            "pairs %d%nwarm-up %d%ndist %s%nrelease %s%n",
+            pairs,
+            warmUp,
+            describe(workers.installation()),
+            describe(workers.baseline()));
+    Path file = out.resolve("settings");
+    Preconditions.checkArgument(
+        !Files.exists(file) || Files.readString(file).equals(settings),
+        "%s has results of other options or another build; choose a new --out",
+        out);
+    Files.writeString(file, settings);
+  }
+
+  private static String describe(Path home) throws IOException {
+    try (Stream<Path> files = Files.list(home.resolve("lib"))) {
+      long built =
+          files
+              .filter(each -> each.toString().endsWith(".jar"))
+              .mapToLong(each -> each.toFile().lastModified())
+              .max()
+              .orElse(0);
+      return home + " of " + Instant.ofEpochMilli(built);
+    }
   }
 
   private Path file(Row row) {

@@ -22,7 +22,7 @@ final class Table {
    * A result is marked if JIT compilers took more than this share of its CPU time, because the
    * system was still warming up.
    */
-  private static final double COLD_COMPILER_SHARE = 0.2;
+  private static final double COLD_COMPILER_SHARE = 0.15;
 
   private Table() {}
 

@@ -23,10 +23,12 @@ public enum FeatureLevel {
   /** Adds change feeds. */
   V7,
   /** Adds mirrors. The newest level of version 0.2.0. */
-  V8;
+  V8,
+  /** Adds the fixes of version 0.3.0 that need new log entries or rows. */
+  V9;
 
   /** The newest level that this build supports. */
-  public static final FeatureLevel LATEST = V8;
+  public static final FeatureLevel LATEST = V9;
 
   /** What a server of version 0.1.0 reports as its newest level. */
   public static final int NOT_REPORTED = 0;

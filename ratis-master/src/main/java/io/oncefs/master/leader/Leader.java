@@ -138,10 +138,11 @@ public final class Leader implements SealContext {
             proposer,
             views,
             liveness,
+            calls,
             loop,
             clock,
             this::mayRemoveReplica,
-            suspects::isSuspect);
+            suspects);
     this.garbageCollector = new GarbageCollector(proposer, views, maintenance.trashMillis());
     this.files =
         new FileMaintenance(
@@ -314,8 +315,12 @@ public final class Leader implements SealContext {
   public RepairSummary repairs() {
     return repairs
         .summary()
-        .damaged(suspects.unrepairable())
-        .withUnavailable(openChunks().unavailable());
+        .withFindings(suspects.unrepairable(), openChunks().unavailable(), silentStores().size());
+  }
+
+  /** See {@link ReplicationMonitor#silentStores}. */
+  public List<StoreId> silentStores() {
+    return repairs.silentStores();
   }
 
   /**

@@ -7,6 +7,7 @@ import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairPolicy.Servers;
 import io.oncefs.master.policy.RepairPolicy.Target;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -26,14 +27,16 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A chunk with two replicas in one rack gets a copy in a rack that has none, if a chunkserver
  *       there exceeds the cluster's mean utilization by no more than the threshold.
+ *   <li>A fragment of a crowded stripe moves to a rack that has at least two fewer of its
+ *       fragments, however full that rack is. Such a stripe may not survive the loss of one rack.
  *   <li>A replica moves from a chunkserver above the mean to one below it, if they differ by more
  *       than the threshold and one of them is more than the threshold from the mean.
  * </ul>
  *
- * <p>Balancing terminates, and moves no replica back. No move reduces the racks of a chunk, so
- * moves of the first kind are finite. After a move of the second kind, the source is still fuller
- * than the destination. That holds even with moves in flight, because the source is assumed to be
- * as empty as possible, and the destination as full as possible.
+ * <p>Balancing terminates, and moves no replica back. No move spreads a chunk less evenly over
+ * racks, so moves of the first two kinds are finite. After a move of the last kind, the source is
+ * still fuller than the destination. That holds even with moves in flight, because the source is
+ * assumed to be as empty as possible, and the destination as full as possible.
  */
 public final class BalancePolicy {
   private static final Comparator<Target> EMPTIEST_FIRST =
@@ -48,6 +51,9 @@ public final class BalancePolicy {
    * rack is considered, so the cost per chunk does not grow with the number of chunkservers.
    */
   private final Map<String, NavigableSet<Target>> receivers = new TreeMap<>();
+
+  /** The stores that make no copy, including their pending bytes, however full they are. */
+  private final Map<StoreId, Target> idle = new HashMap<>();
 
   /**
    * Names the destination of a copy, and the replica that is in excess once the copy is complete.
@@ -68,6 +74,9 @@ public final class BalancePolicy {
     this.mean = capacity == 0 ? 0 : 1 - free / capacity;
     for (Target each : targets.values()) {
       Target full = each.withMore(pendingCopies.incomingBytes(each.store()));
+      if (full.arriving() == 0) {
+        idle.put(each.store(), full);
+      }
       if (full.arriving() == 0 && full.fullness(0) <= mean + threshold) {
         receivers.computeIfAbsent(each.rack(), rack -> new TreeSet<>(EMPTIEST_FIRST)).add(full);
       }
@@ -102,7 +111,9 @@ public final class BalancePolicy {
     }
     long bytes = decision.at().length();
     Set<String> usedRacks = stores.stream().map(servers::rack).collect(Collectors.toSet());
-    boolean crowded = RepairPolicy.isCrowded(stores, goal, receivers.keySet(), servers);
+    boolean crowded =
+        !usedRacks.contains(RepairPolicy.UNKNOWN_RACK)
+            && Tolerance.of(stores, 1, servers).racks() < goal - 1;
     double fullest =
         stores.stream().mapToDouble(each -> servers.fullnessMin(each, row.id())).max().orElse(0);
     return destinations(
@@ -122,12 +133,28 @@ public final class BalancePolicy {
         .orElse(null);
   }
 
+  /**
+   * Returns a move of a fragment's only replica to the emptiest store that can take it, or null if
+   * there is none.
+   *
+   * @param spreads whether the stripe is spread better with the fragment on a store
+   */
+  @Nullable Move spread(ChunkRow fragment, Servers servers, Predicate<StoreId> spreads) {
+    return idle.values().stream()
+        .filter(each -> each.hasRoom(fragment.sealedLength()))
+        .filter(each -> spreads.test(each.store()) && servers.mayTake(each.store(), fragment.id()))
+        .min(EMPTIEST_FIRST)
+        .map(each -> new Move(fragment.replicas().get(0).store(), each.store()))
+        .orElse(null);
+  }
+
   private static boolean isNewRack(String rack, Set<String> usedRacks) {
     return !rack.equals(RepairPolicy.UNKNOWN_RACK) && !usedRacks.contains(rack);
   }
 
   /** Records an ordered move, so that its destination gets no other move in this step. */
   void ordered(Move move) {
+    idle.remove(move.to());
     receivers.values().forEach(rack -> rack.removeIf(each -> each.store().equals(move.to())));
     receivers.values().removeIf(NavigableSet::isEmpty);
   }

@@ -10,7 +10,9 @@ import io.oncefs.master.model.CopyPlan;
 import io.oncefs.master.model.ServerRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Plans the balancer's moves during one repair step. */
 final class MovePlanner {
@@ -32,12 +34,25 @@ final class MovePlanner {
    * @param admitted whether a store may get a replica
    */
   void plan(ChunkRow row, int goal, Predicate<StoreId> admitted) {
+    plan(row, balance -> balance.move(row, goal, view, admitted));
+  }
+
+  /**
+   * Plans to move a fragment of a crowded stripe.
+   *
+   * @param spreads whether the stripe is spread better with the fragment on a store
+   */
+  void planSpreading(ChunkRow fragment, Predicate<StoreId> spreads) {
+    plan(fragment, balance -> balance.spread(fragment, view, spreads));
+  }
+
+  private void plan(ChunkRow row, Function<BalancePolicy, BalancePolicy.@Nullable Move> choose) {
     long bytes = row.sealedLength();
     BalancePolicy balance = view.balance();
     if (balance == null) {
       return;
     }
-    BalancePolicy.Move move = balance.move(row, goal, view, admitted);
+    BalancePolicy.Move move = choose.apply(balance);
     ServerRow server = move == null ? null : view.registered().get(move.to());
     ChunkId chunk = row.id();
     if (move != null

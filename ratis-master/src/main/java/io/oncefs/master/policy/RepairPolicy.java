@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +41,12 @@ public final class RepairPolicy {
     /** Offline for less than the repair delay, so it may return. */
     OFFLINE,
     /** Offline for longer than the repair delay, or replaced by another store. */
-    LOST
+    LOST;
+
+    /** Whether replicas on a chunkserver in this state can be read now. */
+    boolean isReadable() {
+      return this == HEALTHY || this == DECOMMISSIONING || this == MAINTENANCE;
+    }
   }
 
   /** Describes the chunkservers at one point in time. */
@@ -130,7 +134,7 @@ public final class RepairPolicy {
       }
     }
     // Two replicas on disks of one chunkserver count as one.
-    int healthy = chunkservers(good, servers);
+    int healthy = Tolerance.of(good, 1, servers).hosts() + 1;
     int available = healthy + pending;
     int waitedFor = inMaintenance + (healthy > 1 ? offline : 0);
     int missing =
@@ -149,23 +153,12 @@ public final class RepairPolicy {
     return new ReplicaNeed.None();
   }
 
-  /** Counts the chunkservers that these stores are disks of. */
-  static int chunkservers(List<StoreId> stores, Servers servers) {
-    return (int) stores.stream().map(servers::chunkserver).distinct().count();
-  }
-
   /** Returns the running stores that have a valid replica. */
   private static List<StoreId> sources(ChunkRow row, Servers servers) {
     return row.replicas().stream()
         .map(Replica::store)
         .filter(row::isValid)
-        .filter(
-            each -> {
-              ServerState server = servers.state(each);
-              return server == ServerState.HEALTHY
-                  || server == ServerState.DECOMMISSIONING
-                  || server == ServerState.MAINTENANCE;
-            })
+        .filter(each -> servers.state(each).isReadable())
         .toList();
   }
 
@@ -176,36 +169,16 @@ public final class RepairPolicy {
   static StoreId chooseExcess(ChunkId chunk, List<StoreId> good, Servers servers) {
     return good.stream()
         .max(
-            Comparator.comparing(
-                    (StoreId each) ->
-                        chunkservers(
-                            good.stream().filter(other -> !other.equals(each)).toList(), servers))
-                .thenComparing(each -> racksWithout(good, each, servers))
+            Comparator.comparing((StoreId each) -> toleranceWithout(good, each, servers).hosts())
+                .thenComparing(each -> toleranceWithout(good, each, servers).racks())
                 .thenComparing(each -> servers.fullnessMin(each, chunk))
                 .thenComparing(good::indexOf))
         .orElseThrow();
   }
 
-  /** Counts the racks that remain if one store is removed. */
-  static long racksWithout(List<StoreId> stores, StoreId removed, Servers servers) {
-    return stores.stream()
-        .filter(each -> !each.equals(removed))
-        .map(servers::rack)
-        .distinct()
-        .count();
-  }
-
-  /**
-   * Whether two of a chunk's replicas share a rack although one of these racks has none. Returns
-   * false if a replica's rack is unknown.
-   *
-   * @param good the stores with a healthy replica, one of which may be in excess
-   */
-  static boolean isCrowded(List<StoreId> good, int goal, Set<String> racks, Servers servers) {
-    Set<String> taken = good.stream().map(servers::rack).collect(Collectors.toSet());
-    return taken.size() < Math.min(good.size(), goal)
-        && !taken.contains(UNKNOWN_RACK)
-        && racks.stream().anyMatch(each -> !taken.contains(each) && !each.equals(UNKNOWN_RACK));
+  private static Tolerance toleranceWithout(
+      List<StoreId> stores, StoreId removed, Servers servers) {
+    return Tolerance.of(stores.stream().filter(each -> !each.equals(removed)).toList(), 1, servers);
   }
 
   /**

@@ -17,9 +17,11 @@ import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairPolicy.Target;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.protocol.AdminState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
@@ -42,6 +44,7 @@ public final class RepairRound {
   private final RepairBacklog backlog = new RepairBacklog();
   private final LostServerScan lostServerScan = new LostServerScan();
   private final AdminStateWatch adminStateWatch = new AdminStateWatch();
+  private final Queue<ChunkId> toRevisit = new ArrayDeque<>();
   private @Nullable ChunkId next;
   private boolean foundProblem;
   private ReplicaCounts partialCounts = new ReplicaCounts();
@@ -131,11 +134,10 @@ public final class RepairRound {
     }
 
     /** Returns the racks of the healthy chunkservers. */
-    private Set<String> racks() {
-      return states.keySet().stream()
-          .filter(each -> state(each) == ServerState.HEALTHY)
-          .map(this::rack)
-          .collect(Collectors.toSet());
+    private Racks racks() {
+      return new Racks(
+          states.keySet().stream().filter(each -> state(each) == ServerState.HEALTHY).toList(),
+          this);
     }
 
     @Override
@@ -151,7 +153,7 @@ public final class RepairRound {
 
   /** Returns the state of the chunks as of the last complete round. */
   public RepairSummary summary() {
-    return summary.waiting(backlog.size()).moved(moved);
+    return summary.withProgress(backlog.size(), moved);
   }
 
   /**
@@ -182,6 +184,7 @@ public final class RepairRound {
     List<Command> commands = new ArrayList<>(cancelCopiesToOfflineServers(view));
     MovePlanner moves = new MovePlanner(view);
     findLost(view);
+    revisit(view, commands);
     scan(view, enough, moves, commands);
     plan(view, commands);
     if (!backlog.isUrgent() && !moves.plans().isEmpty()) {
@@ -222,12 +225,31 @@ public final class RepairRound {
     ChunkIndex index = new ChunkIndex(view.rows());
     int limit = Math.min(LOST_PER_CALL, backlog.remainingCapacity());
     for (ChunkId each : lostServerScan.step(view, limit)) {
-      ChunkRow row = index.existing(each);
-      FileRow file = row.isRemoved() ? null : index.owner(row);
-      if (file != null) {
-        backlog.update(each, view.need(row, file));
-      } else if (row.isFragment()) {
-        backlog.update(each, new StripePolicy(index.stripeOf(row), view).need(row));
+      backlog.update(each, need(view, index.existing(each)));
+    }
+  }
+
+  private static ReplicaNeed need(View view, ChunkRow row) {
+    ChunkIndex index = new ChunkIndex(view.rows());
+    FileRow file = row.isRemoved() ? null : index.owner(row);
+    if (file != null) {
+      return view.need(row, file);
+    }
+    return row.isFragment()
+        ? new StripePolicy(index.stripeOf(row), view).need(row)
+        : new ReplicaNeed.None();
+  }
+
+  /** Makes the next step look at a sealed chunk, because one of its replicas may now be removed. */
+  public void revisit(ChunkId chunk) {
+    toRevisit.add(chunk);
+  }
+
+  private void revisit(View view, List<Command> commands) {
+    while (commands.size() < DISMISSALS_MAX && !toRevisit.isEmpty()) {
+      ChunkRow row = new ChunkIndex(view.rows()).row(toRevisit.remove());
+      if (row != null) {
+        handle(view, row, need(view, row), commands);
       }
     }
   }
@@ -243,7 +265,7 @@ public final class RepairRound {
     adminStateWatch.update(view);
     partialCounts.recordStates(view.states());
     ChunkIndex index = new ChunkIndex(view.rows());
-    Set<String> racks = view.racks();
+    Racks racks = view.racks();
     int scanned = 0;
     boolean keepScanning = true;
     StripePolicy stripe = null;
@@ -263,7 +285,7 @@ public final class RepairRound {
           if (stripe == null || !stripe.stripe().contains(row.id())) {
             stripe = new StripePolicy(index.stripeOf(row), view);
           }
-          visitFragment(view, row, stripe, moves, commands);
+          visitFragment(view, row, stripe, racks, moves, commands);
         }
         next = new ChunkId(row.id().value() + 1);
         keepScanning = !enough.test(++scanned);
@@ -293,45 +315,46 @@ public final class RepairRound {
     }
   }
 
-  private void count(View view, ChunkRow row, FileRow file, Set<String> racks) {
-    partialCounts.add(row, file.options().minimumReplicas(), view);
+  private void count(View view, ChunkRow row, FileRow file, Racks racks) {
+    Redundancy replicas = Redundancy.of(row, file.options().replication());
+    partialCounts.add(row, replicas, file.options().minimumReplicas() - 1, view);
     if (new TierIndex(view.rows()).image(row.id()) != null) {
       // The chunk does not depend on its replicas, if it has any. Its tier reports damage.
       return;
     }
     if (view.rows().rows(NamespaceTables.DETACHED).get(file.id()) == null) {
-      partialCounts.addReadable(row, view);
+      partialCounts.addReadable(row.id(), replicas, view);
     }
-    ChunkRow.Decision decision = row.decision();
-    if (decision != null) {
-      List<StoreId> good =
-          decision.valid().stream()
-              .filter(each -> view.state(each) == ServerState.HEALTHY)
-              .toList();
-      partialSummary =
-          partialSummary.with(
-              RepairPolicy.chunkservers(good, view),
-              decision.valid().stream().map(view::state).filter(ReplicaCounts::isReadable).count(),
-              file.options().replication(),
-              RepairPolicy.isCrowded(good, file.options().replication(), racks, view));
+    if (!row.isOpen()) {
+      partialSummary = partialSummary.with(replicas, view, racks);
     }
   }
 
   private void visitFragment(
-      View view, ChunkRow row, StripePolicy policy, MovePlanner moves, List<Command> commands) {
+      View view,
+      ChunkRow row,
+      StripePolicy policy,
+      Racks racks,
+      MovePlanner moves,
+      List<Command> commands) {
     Stripe stripe = policy.stripe();
-    partialCounts.add(row, policy.hasMargin() ? 0 : 1, view);
-    if (!policy.canRebuild(row) && !isDeleted(view, stripe.chunk())) {
-      partialCounts.addReadable(row, view);
-    }
+    Redundancy fragments = Redundancy.of(stripe);
+    partialCounts.add(row, fragments, 1, view);
     if (row.id().equals(stripe.fragments().get(0).id())) {
-      partialSummary = policy.addTo(partialSummary);
+      partialSummary = partialSummary.with(fragments, view, racks);
+      if (!isDeleted(view, stripe.chunk())) {
+        partialCounts.addReadable(stripe.chunk(), fragments, view);
+      }
     }
     // One fragment of a stripe moves at a time, so that no two choose the same chunkserver or rack.
     if (handle(view, row, policy.need(row), commands)
         && policy.isAtRest()
         && moves.plans().stream().noneMatch(each -> stripe.contains(each.chunk()))) {
-      moves.plan(row, 1, store -> policy.admitsMove(row, store));
+      if (racks.spreadOf(fragments) == Racks.Spread.CROWDED) {
+        moves.planSpreading(row, store -> policy.spreads(row, store));
+      } else {
+        moves.plan(row, 1, store -> policy.admitsMove(row, store));
+      }
     }
   }
 

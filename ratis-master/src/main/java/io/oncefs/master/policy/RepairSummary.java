@@ -2,16 +2,19 @@ package io.oncefs.master.policy;
 
 /**
  * Summarizes the sealed chunks as of the leader's last complete scan. It is all zeros on other
- * masters.
+ * masters. An erasure-coded chunk counts once, with its fragments in the place of replicas.
  *
  * @param chunks the number of sealed chunks
  * @param underGoal chunks with fewer healthy replicas than their replication factor
- * @param lastCopy those of them with only one healthy or only one readable replica
+ * @param lastCopy those of them that would not survive the loss of one more chunkserver
  * @param unavailable chunks, including open ones, whose replicas are all on offline chunkservers
- * @param sharingRack chunks with two healthy replicas in one rack although another rack has none
+ * @param sharingRack chunks that would survive the loss of more racks if they were spread better
+ * @param needingRacks erasure-coded chunks that the cluster has too few racks for
  * @param waiting chunks in the backlog, whose copies are not ordered yet
  * @param damaged chunks with a bad replica and no verified intact one
  * @param moved the moves that the balancer has ordered since this node became the leader
+ * @param silentStores the stores that the scan counted on, and that have since fallen silent. While
+ *     there are any, more chunks may be at risk than the other figures say.
  */
 public record RepairSummary(
     long chunks,
@@ -19,50 +22,71 @@ public record RepairSummary(
     long lastCopy,
     long unavailable,
     long sharingRack,
+    long needingRacks,
     long waiting,
     long damaged,
-    long moved) {
-  public static final RepairSummary NONE = new RepairSummary(0, 0, 0, 0, 0, 0, 0, 0);
+    long moved,
+    long silentStores) {
+  public static final RepairSummary NONE = new RepairSummary(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-  /**
-   * Returns this summary with one more chunk.
-   *
-   * @param good its healthy replicas
-   * @param readable those, plus its replicas on running chunkservers that are decommissioning or in
-   *     maintenance
-   * @param crowded whether two replicas share a rack unnecessarily
-   */
-  RepairSummary with(long good, long readable, int goal, boolean crowded) {
+  /** Returns this summary with one more chunk. */
+  RepairSummary with(Redundancy pieces, RepairPolicy.Servers servers, Racks racks) {
+    int healthy = pieces.healthyTolerance(servers).hosts();
+    int readable =
+        pieces.tolerance(servers, (chunk, store) -> servers.state(store).isReadable()).hosts();
+    int intact =
+        pieces
+            .tolerance(
+                servers,
+                (chunk, store) ->
+                    servers.state(store).isReadable() && !servers.isSuspect(store, chunk))
+            .hosts();
+    boolean isLast = (healthy == 0 || readable == 0 || intact == 0) && pieces.hostsAtGoal() > 0;
+    Racks.Spread spread = racks.spreadOf(pieces);
     return new RepairSummary(
         chunks + 1,
-        underGoal + (good < goal ? 1 : 0),
-        lastCopy + ((good == 1 || readable == 1) && goal > 1 ? 1 : 0),
-        unavailable + (readable == 0 ? 1 : 0),
-        sharingRack + (crowded ? 1 : 0),
+        underGoal + (healthy < pieces.hostsAtGoal() ? 1 : 0),
+        lastCopy + (isLast ? 1 : 0),
+        unavailable + (readable < 0 ? 1 : 0),
+        sharingRack + (spread == Racks.Spread.CROWDED ? 1 : 0),
+        needingRacks + (spread == Racks.Spread.TOO_FEW_RACKS ? 1 : 0),
         waiting,
         damaged,
-        moved);
+        moved,
+        silentStores);
   }
 
-  RepairSummary waiting(long number) {
+  /** Returns this summary with the current state of the repair. */
+  RepairSummary withProgress(long nowWaiting, long nowMoved) {
     return new RepairSummary(
-        chunks, underGoal, lastCopy, unavailable, sharingRack, number, damaged, moved);
+        chunks,
+        underGoal,
+        lastCopy,
+        unavailable,
+        sharingRack,
+        needingRacks,
+        nowWaiting,
+        damaged,
+        nowMoved,
+        silentStores);
   }
 
-  /** Returns this summary with the number of damaged chunks replaced. */
-  public RepairSummary damaged(long number) {
+  /**
+   * Returns this summary with what the leader knows apart from the scan.
+   *
+   * @param unavailableTails the open chunks whose replicas are all on offline chunkservers
+   */
+  public RepairSummary withFindings(long nowDamaged, long unavailableTails, long nowSilent) {
     return new RepairSummary(
-        chunks, underGoal, lastCopy, unavailable, sharingRack, waiting, number, moved);
-  }
-
-  /** Returns this summary with more unavailable chunks added. */
-  public RepairSummary withUnavailable(long number) {
-    return new RepairSummary(
-        chunks, underGoal, lastCopy, unavailable + number, sharingRack, waiting, damaged, moved);
-  }
-
-  RepairSummary moved(long number) {
-    return new RepairSummary(
-        chunks, underGoal, lastCopy, unavailable, sharingRack, waiting, damaged, number);
+        chunks,
+        underGoal,
+        lastCopy,
+        unavailable + unavailableTails,
+        sharingRack,
+        needingRacks,
+        waiting,
+        nowDamaged,
+        moved,
+        nowSilent);
   }
 }

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /** Counts the chunks that depend on each chunkserver, during one pass over all chunks. */
 public final class ReplicaCounts {
@@ -26,69 +27,45 @@ public final class ReplicaCounts {
   void recordStates(Map<StoreId, ServerState> states) {
     states.forEach(
         (store, state) -> {
-          if (isReadable(state)) {
+          if (state.isReadable()) {
             readable.add(store);
           }
         });
   }
 
-  /** Counts one chunk. */
-  void add(ChunkRow row, int minimum, Servers servers) {
-    List<StoreId> stores = row.replicas().stream().map(Replica::store).toList();
-    for (StoreId each : stores) {
-      if (dependsOn(row, each, stores, minimum, servers)) {
-        depending.merge(each, 1L, Long::sum);
+  /**
+   * Counts one row of a chunk. A sealed chunk depends on a store in maintenance only while it could
+   * lose fewer healthy chunkservers than it must.
+   *
+   * @param hostsMin how many healthy chunkservers the chunk must be able to lose
+   */
+  void add(ChunkRow row, Redundancy pieces, int hostsMin, Servers servers) {
+    for (Replica each : row.replicas()) {
+      ServerState state = servers.state(each.store());
+      boolean inMaintenance =
+          state == ServerState.MAINTENANCE || state == ServerState.MAINTENANCE_OFFLINE;
+      if (!inMaintenance || row.isOpen() || pieces.healthyTolerance(servers).hosts() < hostsMin) {
+        depending.merge(each.store(), 1L, Long::sum);
       }
     }
   }
 
-  /**
-   * Records the stores that hold the only readable replica of a chunk whose file can still be read.
-   */
-  void addReadable(ChunkRow row, Servers servers) {
-    List<StoreId> stores = row.replicas().stream().map(Replica::store).toList();
-    for (StoreId each : stores) {
-      boolean counts = row.isOpen() || row.isValid(each);
-      if (counts && stores.stream().noneMatch(other -> isElsewhere(row, each, other, servers))) {
+  /** Records the stores without which a chunk of an existing file cannot be read. */
+  void addReadable(ChunkId chunk, Redundancy pieces, Servers servers) {
+    BiPredicate<ChunkId, StoreId> isUp = (piece, store) -> servers.state(store).isReadable();
+    if (pieces.tolerance(servers, isUp).hosts() > 0) {
+      return;
+    }
+    for (StoreId each : pieces.stores()) {
+      if (!pieces
+          .tolerance(servers, isUp.and((piece, store) -> !store.equals(each)))
+          .isReadable()) {
         List<ChunkId> examples = nowhereElse.computeIfAbsent(each, one -> new ArrayList<>());
         if (examples.size() < NAMED_MAX) {
-          examples.add(row.id());
+          examples.add(chunk);
         }
       }
     }
-  }
-
-  /**
-   * Whether a chunk depends on a store. A sealed chunk depends on one in maintenance only while it
-   * has too few other replicas.
-   */
-  private static boolean dependsOn(
-      ChunkRow row, StoreId store, List<StoreId> stores, int minimum, Servers servers) {
-    ServerState state = servers.state(store);
-    boolean inMaintenance =
-        state == ServerState.MAINTENANCE || state == ServerState.MAINTENANCE_OFFLINE;
-    return !inMaintenance
-        || row.isOpen()
-        || stores.stream()
-                .filter(each -> row.isValid(each) && servers.state(each) == ServerState.HEALTHY)
-                .map(servers::chunkserver)
-                .distinct()
-                .count()
-            < minimum;
-  }
-
-  /** Whether {@code other} is another store with a readable replica. */
-  private static boolean isElsewhere(ChunkRow row, StoreId store, StoreId other, Servers servers) {
-    return !other.equals(store)
-        && (row.isOpen() || row.isValid(other))
-        && isReadable(servers.state(other));
-  }
-
-  /** Whether replicas on a chunkserver in this state can be read now. */
-  static boolean isReadable(ServerState state) {
-    return state == ServerState.HEALTHY
-        || state == ServerState.DECOMMISSIONING
-        || state == ServerState.MAINTENANCE;
   }
 
   /** Returns how many chunks depend on this store. */

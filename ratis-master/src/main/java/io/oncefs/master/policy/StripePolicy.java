@@ -24,15 +24,16 @@ final class StripePolicy {
   private final Stripe stripe;
   private final Servers servers;
 
-  /** How many more healthy fragments could be lost; negative if the healthy ones do not suffice. */
+  /** How many more healthy chunkservers could be lost; -1 if the healthy ones do not suffice. */
   private final int margin;
 
   StripePolicy(Stripe stripe, Servers servers) {
     this.stripe = stripe;
     this.servers = servers;
     this.margin =
-        stripe.count((fragment, store) -> staysAvailable(servers.state(store)))
-            - stripe.code().data();
+        Redundancy.of(stripe)
+            .tolerance(servers, (fragment, store) -> staysAvailable(servers.state(store)))
+            .hosts();
   }
 
   private static boolean staysAvailable(ServerState state) {
@@ -78,7 +79,7 @@ final class StripePolicy {
   }
 
   private boolean isReadable(StoreId store) {
-    return ReplicaCounts.isReadable(servers.state(store));
+    return servers.state(store).isReadable();
   }
 
   /** Whether enough other fragments can be read now. */
@@ -134,6 +135,14 @@ final class StripePolicy {
                 each -> othersInRack(fragment, store) <= othersInRack(fragment, each.store()));
   }
 
+  /** Whether moving a fragment to a store spreads the stripe more evenly over racks. */
+  boolean spreads(ChunkRow fragment, StoreId store) {
+    return admits(fragment, store)
+        && !servers.rack(store).equals(RepairPolicy.UNKNOWN_RACK)
+        && fragment.replicas().stream()
+            .allMatch(each -> othersInRack(fragment, store) < othersInRack(fragment, each.store()));
+  }
+
   /**
    * Returns the racks of those candidates that have more of the other fragments than some other
    * candidate's rack.
@@ -151,20 +160,5 @@ final class StripePolicy {
   boolean isAtRest() {
     return margin == stripe.code().parity()
         && stripe.fragments().stream().allMatch(each -> each.replicas().size() == 1);
-  }
-
-  /**
-   * Adds the stripe to a summary, as a chunk with one replica for each loss that would make it
-   * unreadable.
-   */
-  RepairSummary addTo(RepairSummary summary) {
-    int required = stripe.code().data() - 1;
-    int good = stripe.count((fragment, store) -> servers.state(store) == ServerState.HEALTHY);
-    int readable = stripe.count((fragment, store) -> isReadable(store));
-    return summary.with(
-        Math.max(0, good - required),
-        Math.max(0, readable - required),
-        stripe.code().parity() + 1,
-        false);
   }
 }

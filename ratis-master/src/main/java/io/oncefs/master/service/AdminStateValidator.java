@@ -80,14 +80,13 @@ final class AdminStateValidator {
           Code.UNAVAILABLE,
           "the leader has not scanned all chunks yet; try again in a few seconds");
     }
-    for (StoreId each : replicaCounts.readable()) {
-      if (!liveness.isFresh(each, now)) {
-        return new Failed(
-            Code.UNAVAILABLE,
-            "the leader has not scanned all chunks since "
-                + each
-                + " stopped responding; try again in a few seconds");
-      }
+    List<StoreId> silent = leader.silentStores();
+    if (!silent.isEmpty()) {
+      return new Failed(
+          Code.UNAVAILABLE,
+          "the leader has not scanned all chunks since "
+              + silent.get(0)
+              + " stopped responding; try again in a few seconds");
     }
     List<ChunkId> chunks = replicaCounts.nowhereElse(store);
     if (!chunks.isEmpty()) {

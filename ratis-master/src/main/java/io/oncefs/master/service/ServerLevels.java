@@ -154,9 +154,9 @@ final class ServerLevels {
 
   private void checkChunkservers(FeatureLevel level, Obstacles found) {
     ServerList registered = views.read(views::serverList);
-    // Stripes prove that the cluster was at level 6 before the restore, and every release with that
-    // level supports level 8. Waiting for a lost server would keep them unreadable.
-    boolean reachedBefore = FeatureLevel.V8.includes(level) && hasRestoredStripes.getAsBoolean();
+    // Restored stripes need a level that the backup may lack, and waiting for a lost server would
+    // keep them unreadable. If an outdated one returns, it is refused until it is upgraded.
+    boolean skipsSilent = hasRestoredStripes.getAsBoolean();
     for (ServerRow each : registered.servers()) {
       if (registered.adminState(each.store()).state() == AdminState.LEFT) {
         continue;
@@ -166,7 +166,7 @@ final class ServerLevels {
       if (report == null
           || !report.generation().equals(each.generation())
           || !liveness.isFresh(each.store(), clock.nanos())) {
-        if (!reachedBefore) {
+        if (!skipsSilent) {
           found.silent().add(name);
         }
       } else if (report.supportedLevel() < level.number()) {

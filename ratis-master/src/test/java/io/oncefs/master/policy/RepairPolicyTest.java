@@ -1,7 +1,6 @@
 package io.oncefs.master.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -269,32 +268,5 @@ class RepairPolicyTest {
 
   private static StoreId target(List<Target> targets, Set<StoreId> taken, Set<String> racks) {
     return RepairPolicy.target(targets, taken, racks, 100, 4).store();
-  }
-
-  @Test
-  void aChunkIsCrowdedIfTwoReplicasShareARackAndAnotherHasNone() {
-    racks.put(store(1), "a");
-    racks.put(store(2), "b");
-    racks.put(store(3), "a");
-    racks.put(store(4), "c");
-    Set<String> all = Set.of("a", "b", "c");
-    assertTrue(RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 3, all, cluster));
-    assertFalse(
-        RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 3, Set.of("a", "b"), cluster),
-        "there is no other");
-    assertFalse(
-        RepairPolicy.isCrowded(List.of(store(1), store(2), store(3)), 2, all, cluster),
-        "one of them is on its way out");
-  }
-
-  @Test
-  void ignoresUnknownRacks() {
-    racks.put(store(1), "a");
-    racks.put(store(2), "b");
-    racks.put(store(3), "a");
-    List<StoreId> stores = List.of(store(1), store(2), store(3));
-    assertFalse(RepairPolicy.isCrowded(stores, 3, Set.of("a", "b", ""), cluster));
-    List<StoreId> unknown = List.of(store(1), store(3), store(5), store(6));
-    assertFalse(RepairPolicy.isCrowded(unknown, 4, Set.of("a", "b", ""), cluster));
   }
 }

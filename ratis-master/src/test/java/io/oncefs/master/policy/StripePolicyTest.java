@@ -111,7 +111,6 @@ class StripePolicyTest {
     states.put(store(1), ServerState.OFFLINE);
     states.put(store(2), ServerState.OFFLINE);
     assertEquals(NONE, need(0));
-    assertEquals(1, policy().addTo(RepairSummary.NONE).unavailable());
   }
 
   @Test
@@ -132,6 +131,14 @@ class StripePolicyTest {
     assertInstanceOf(ReplicaNeed.Copies.class, need(0));
     fragments.set(0, fragment(0, 5, 6));
     assertEquals(new ReplicaNeed.Dismissal(store(5), 1), need(0));
+  }
+
+  @Test
+  void aFragmentSpreadsOnlyToARackWithAtLeastTwoFewer() {
+    racks.putAll(Map.of(store(3), "b", store(4), "b", store(5), "b", store(6), "c", store(7), ""));
+    assertTrue(policy().spreads(fragments.get(0), store(6)));
+    assertFalse(policy().spreads(fragments.get(0), store(5)), "3 and 2 would become 2 and 3");
+    assertFalse(policy().spreads(fragments.get(0), store(7)), "its rack is unknown");
   }
 
   @Test

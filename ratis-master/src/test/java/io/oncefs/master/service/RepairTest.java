@@ -14,6 +14,7 @@ import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.policy.RepairSummary;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -311,6 +313,36 @@ class RepairTest {
         open.description().replicas().stream()
             .anyMatch(each -> each.store().equals(store(drained)));
     assertEquals(wasThere, !cluster.describe(open).isOpen(), "what was open there is sealed");
+  }
+
+  @Test
+  void removesASurplusReplicaOnlyAfterOneThatStaysWasVerified() {
+    int spare = spare();
+    int drained = valid().iterator().next();
+    assign(drained, AdminState.LEAVING, 0);
+    cluster.advance(3_000);
+    cluster.servers.busy(store(spare));
+    settle(spare, orders(spare, 1).copies().get(0).number(), Kind.COPIED, at(7));
+    cluster.advance(5_000);
+    assertTrue(valid().contains(drained), "the new replica cannot be checked");
+
+    cluster.servers.free(store(spare));
+    cluster.servers.damage(store(spare));
+    cluster.advance(5_000);
+    assertTrue(valid().contains(drained), "the new replica is damaged");
+    assertFalse(valid().contains(spare));
+  }
+
+  @Test
+  void reportsThatItsCountsAreOutdatedWhileAnOutageIsFresh() {
+    cluster.advance(3_000);
+    Supplier<RepairSummary> summary = () -> cluster.nodes.get(0).status().repair();
+    assertEquals(0, summary.get().silentStores());
+    cluster.servers.silence(store(valid().iterator().next()));
+    for (cluster.advance(5_000); summary.get().underGoal() == 0; cluster.advance(200)) {
+      assertEquals(1, summary.get().silentStores());
+    }
+    assertEquals(0, summary.get().silentStores());
   }
 
   @Test

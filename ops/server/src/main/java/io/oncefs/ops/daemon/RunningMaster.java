@@ -153,6 +153,7 @@ public final class RunningMaster implements MasterView, AutoCloseable {
         repair.lastCopy(),
         repair.unavailable(),
         repair.sharingRack(),
+        repair.needingRacks(),
         repair.damaged(),
         repair.waiting(),
         counts.arrivingCopies(),
@@ -160,6 +161,7 @@ public final class RunningMaster implements MasterView, AutoCloseable {
         counts.trashed(),
         counts.balancing(),
         repair.moved(),
+        repair.silentStores(),
         minimumReplicas());
   }
 

@@ -15,6 +15,7 @@ import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.servers.ServerList;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
+import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.BalancePolicy;
 import io.oncefs.master.policy.CopyFailures;
@@ -29,6 +30,7 @@ import io.oncefs.master.policy.RepairSummary;
 import io.oncefs.master.policy.ReplicaCounts;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
+import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import java.util.HashMap;
@@ -38,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +72,8 @@ public final class ReplicationMonitor {
   private final EventLoop loop;
   private final Clock clock;
   private final RemovalCheck removalCheck;
-  private final BiPredicate<ChunkId, StoreId> isSuspect;
+  private final SuspectReplicas suspects;
+  private final SurvivorChecks survivors;
   private final CopyFailures copyFailures = new CopyFailures();
   private PendingCopies pendingCopies = new PendingCopies();
   private RepairRound round;
@@ -96,17 +98,17 @@ public final class ReplicationMonitor {
 
   /**
    * @param removalCheck whether a replica may be removed
-   * @param isSuspect whether a replica is suspected to be bad
    */
   public ReplicationMonitor(
       MaintenanceSettings maintenance,
       Proposer proposer,
       TableViews views,
       Liveness liveness,
+      ChunkCalls calls,
       EventLoop loop,
       Clock clock,
       RemovalCheck removalCheck,
-      BiPredicate<ChunkId, StoreId> isSuspect) {
+      SuspectReplicas suspects) {
     this.maintenance = maintenance;
     this.proposer = proposer;
     this.views = views;
@@ -114,7 +116,13 @@ public final class ReplicationMonitor {
     this.loop = loop;
     this.clock = clock;
     this.removalCheck = removalCheck;
-    this.isSuspect = isSuspect;
+    this.suspects = suspects;
+    this.survivors =
+        new SurvivorChecks(
+            new ReplicaVerifier(views, liveness, calls, loop, clock),
+            clock,
+            this::revisit,
+            suspects::add);
     this.round = new RepairRound(maintenance.copiesPerServer());
     this.schedule = new RepairSchedule(clock.nanos());
   }
@@ -122,6 +130,7 @@ public final class ReplicationMonitor {
   /** Runs one step if it is due. Call it every few hundred milliseconds. */
   public void tick() {
     long now = clock.nanos();
+    survivors.tick();
     Leadership current = leadership;
     if (current.inFlight > 0
         || current.paused
@@ -234,10 +243,30 @@ public final class ReplicationMonitor {
         adminStates,
         balance(rows, targets),
         (store, chunk) -> !copyFailures.mayTake(store, chunk, nowNanos),
-        (store, chunk) -> isSuspect.test(chunk, store),
+        (store, chunk) -> suspects.isSuspect(chunk, store),
         (row, leaving) ->
             removalCheck.mayRemove(rows, row, leaving)
-                && hasFreshHeartbeats(row, states, nowNanos));
+                && hasFreshHeartbeats(row, states, nowNanos)
+                && hasVerifiedSurvivor(row, leaving, states));
+  }
+
+  /** Whether the newest replica that stays was just read and found intact. */
+  private boolean hasVerifiedSurvivor(
+      ChunkRow row, StoreId leaving, Map<StoreId, ServerState> states) {
+    if (!row.isValid(leaving)) {
+      return true;
+    }
+    return row.replicas().stream()
+        .map(Replica::store)
+        .filter(each -> !each.equals(leaving) && row.isValid(each))
+        .filter(each -> states.get(each) == ServerState.HEALTHY)
+        .reduce((older, newer) -> newer)
+        .filter(each -> survivors.isVerified(row, each))
+        .isPresent();
+  }
+
+  private void revisit(ChunkId chunk) {
+    round.revisit(chunk);
   }
 
   /**
@@ -315,11 +344,20 @@ public final class ReplicationMonitor {
     ChunkRow.Decision decision = row == null ? null : row.decision();
     return decision != null
         && decision.valid().stream()
-            .anyMatch(each -> liveness.isLive(each, nowNanos) && !isSuspect.test(chunk, each));
+            .anyMatch(each -> liveness.isLive(each, nowNanos) && !suspects.isSuspect(chunk, each));
   }
 
   public RepairSummary summary() {
     return round.summary();
+  }
+
+  /** Returns the stores that the last round counted on, and that have since fallen silent. */
+  public List<StoreId> silentStores() {
+    ReplicaCounts counts = round.replicaCounts();
+    long now = clock.nanos();
+    return counts == null
+        ? List.of()
+        : counts.readable().stream().filter(each -> !liveness.isFresh(each, now)).sorted().toList();
   }
 
   /**
@@ -331,6 +369,7 @@ public final class ReplicationMonitor {
   }
 
   public void end() {
+    survivors.end();
     pendingCopies = new PendingCopies();
     round = new RepairRound(maintenance.copiesPerServer());
     schedule = new RepairSchedule(clock.nanos());

@@ -21,6 +21,7 @@ import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.sim.SimHost;
@@ -89,15 +90,28 @@ class ReplicationMonitorTest {
 
   private static ReplicationMonitor monitor(
       Proposer proposer, TableStore tables, EventLoop loop, Clock clock) {
+    TableViews views = new TableViews(tables);
+    Liveness liveness = new Liveness(1, 1, clock.nanos());
+    ChunkCalls calls = (to, request, timeoutNanos, listener) -> {};
     return new ReplicationMonitor(
         MasterCluster.MAINTENANCE,
         proposer,
-        new TableViews(tables),
-        new Liveness(1, 1, clock.nanos()),
+        views,
+        liveness,
+        calls,
         loop,
         clock,
         (rows, row, leaving) -> true,
-        (chunk, store) -> false);
+        new SuspectReplicas(
+            proposer,
+            views,
+            liveness,
+            calls,
+            loop,
+            clock,
+            new MasterMetrics(new MetricRegistry()),
+            store -> {},
+            chunk -> {}));
   }
 
   /** Advances by a millisecond on each reading. */

@@ -59,7 +59,11 @@ final class StopGate {
     long atRisk = summary.path("oneReplica").asLong() + summary.path("unavailable").asLong();
     if (atRisk > 0) {
       return Counted.of(atRisk, "chunk has", "chunks have")
-          + " at most one good replica: re-replication must finish first";
+          + " at most one good replica, or no fragment to spare: the repair must finish first";
+    }
+    if (summary.path("silentStores").asLong() > 0 || hasNewOutage(servers)) {
+      return "a chunkserver has just stopped answering, and the leader has not yet counted the"
+          + " chunks that this puts at risk";
     }
     long openShort = summary.path("openShort").asLong();
     if (openShort > 0) {
@@ -101,6 +105,17 @@ final class StopGate {
             + needed
             + " other chunkservers, and none can be placed on "
             + String.join(", ", missing);
+  }
+
+  /** A leader of version 0.2.0 or earlier does not report {@code silentStores}. */
+  private static boolean hasNewOutage(JsonNode servers) {
+    for (JsonNode each : servers) {
+      if (each.path("live").asBoolean()
+          && each.path("heartbeatAgeMs").asLong() > FRESH_MILLIS_MAX) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean acceptsNewChunks(JsonNode server) {

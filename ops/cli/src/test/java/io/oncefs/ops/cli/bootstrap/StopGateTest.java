@@ -83,11 +83,9 @@ class StopGateTest {
   void aChunkserverIsNotStoppedWhileNewChunksNeedIt() {
     server(1, 100, "IN_SERVICE");
     server(2, 100, "IN_SERVICE");
-    server(3, 5_000, "IN_SERVICE");
+    server(3, 15_000, "IN_SERVICE");
     String reason = againstStoppingTheFirst();
-    assertTrue(
-        reason.endsWith("none can be placed on s3"),
-        "its lease is valid, but its heartbeat is stale: " + reason);
+    assertTrue(reason.endsWith("none can be placed on s3"), reason);
     server(4, 100, "MAINTENANCE");
     assertTrue(againstStoppingTheFirst().endsWith("s3, s4"));
     server(5, 100, "IN_SERVICE");
@@ -121,5 +119,21 @@ class StopGateTest {
   void aChunkserverIsNotStoppedWhileAChunkHasOneGoodReplica() {
     summary.put("oneReplica", 1);
     assertTrue(!againstStoppingTheFirst().isEmpty());
+  }
+
+  @Test
+  void aChunkserverIsNotStoppedUntilAFreshOutageIsCounted() {
+    for (int i = 1; i <= 4; i++) {
+      server(i, 100, "IN_SERVICE");
+    }
+    assertEquals("", againstStoppingTheFirst());
+    summary.put("silentStores", 1);
+    assertTrue(againstStoppingTheFirst().contains("has just stopped answering"));
+
+    summary.remove("silentStores");
+    server(5, 5_000, "IN_SERVICE");
+    assertTrue(
+        againstStoppingTheFirst().contains("has just stopped answering"),
+        "its lease is valid, but its heartbeat is stale");
   }
 }

@@ -63,7 +63,7 @@ final class ChunkProblems {
         "CHUNKS_WITH_ONE_REPLICA",
         chunks.oneReplica(),
         Problem.DEGRADED,
-        "with only one good replica; such chunks are re-replicated first",
+        "with only one good replica, or no fragment to spare; such chunks are repaired first",
         ServerProblems.startOrAdd(servers, fixes));
     add(
         problems,
@@ -80,15 +80,24 @@ final class ChunkProblems {
         "CHUNKS_SHARING_RACK",
         chunks.sharingRack(),
         Problem.DEGRADED,
-        "with two replicas in one rack and none in another; "
+        "with too many replicas or fragments in one rack; "
             + (chunks.balancing()
-                ? "a replica moves there unless that rack's servers are much fuller than average"
+                ? "they move to other racks, unless the servers there are too full"
                 : "no replica moves while balancing is stopped"),
         chunks.balancing()
             ? "replicas move automatically; if there is no room, in the rack with the fullest"
                 + " servers "
                 + fixes.addChunkserver()
             : "oncefs balance start");
+    add(
+        problems,
+        "CHUNKS_NEED_MORE_RACKS",
+        chunks.needingRacks(),
+        Problem.DEGRADED,
+        "whose erasure code cannot survive the loss of a rack, because too few racks have running"
+            + " chunkservers",
+        "start or add chunkservers in other racks, or keep the files replicated; 3+2 and 6+3 need"
+            + " three racks, and 10+4 needs four");
     return problems;
   }
 

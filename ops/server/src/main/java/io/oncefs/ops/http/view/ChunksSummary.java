@@ -13,9 +13,12 @@ package io.oncefs.ops.http.view;
  *     and appends continue in a new chunk
  * @param sealed the sealed chunks, as of the leader's last pass
  * @param underGoal the sealed chunks with too few good replicas
- * @param oneReplica the sealed chunks with only one good replica
+ * @param oneReplica the sealed chunks that would not survive the loss of one more chunkserver
  * @param unavailable the chunks, also open ones, with no replica on a live server
- * @param sharingRack the chunks with two good replicas in one rack while another rack has none
+ * @param sharingRack the chunks that would survive the loss of more racks if they were spread
+ *     better
+ * @param needingRacks the erasure-coded chunks that cannot survive the loss of a rack, because the
+ *     cluster has too few
  * @param damaged the chunks with a bad replica and no other that is known to be intact
  * @param copiesWaiting the chunks that need a copy which is not ordered yet, although a server
  *     could take it
@@ -24,6 +27,8 @@ package io.oncefs.ops.http.view;
  * @param trashed the deletions that can be undone
  * @param balancing whether replicas are moved to other racks and from full servers to empty ones
  * @param moved the moves that were ordered since this master became the leader
+ * @param silentStores the stores that the leader's last pass counted on, and that have since fallen
+ *     silent; while there are any, more chunks may be at risk than the other figures say
  * @param minimumReplicas the number of chunkservers that a new chunk needs by default
  */
 public record ChunksSummary(
@@ -38,6 +43,7 @@ public record ChunksSummary(
     long oneReplica,
     long unavailable,
     long sharingRack,
+    long needingRacks,
     long damaged,
     long copiesWaiting,
     long copiesUnderWay,
@@ -45,4 +51,5 @@ public record ChunksSummary(
     long trashed,
     boolean balancing,
     long moved,
+    long silentStores,
     int minimumReplicas) {}

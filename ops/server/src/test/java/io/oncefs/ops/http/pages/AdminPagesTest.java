@@ -286,11 +286,14 @@ class AdminPagesTest {
     for (int i = 1; i <= 3; i++) {
       master.servers.add(SampleMaster.server(i, true));
     }
+    master.needingRacks = 1;
+    assertEquals(
+        "CHUNKS_NEED_MORE_RACKS", json("/v1/cluster/health").at("/problems/0/code").asText());
     master.sharingRack = 7;
     JsonNode problem = json("/v1/cluster/health").at("/problems/0");
     assertEquals("CHUNKS_SHARING_RACK", problem.get("code").asText());
     assertEquals("DEGRADED", problem.get("severity").asText());
-    assertTrue(problem.get("message").asText().startsWith("7 chunks with two replicas in one"));
+    assertTrue(problem.get("message").asText().startsWith("7 chunks with too many replicas"));
     master.balancing = false;
     assertEquals(
         "oncefs balance start --masters m1:9640",

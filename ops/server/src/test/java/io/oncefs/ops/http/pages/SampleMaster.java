@@ -40,6 +40,7 @@ final class SampleMaster implements MasterView {
   long underReplicated;
 
   long sharingRack;
+  long needingRacks;
   boolean balancing = true;
 
   static final String CLUSTER = "00000000-0000-0000-0000-00000000000c";
@@ -292,12 +293,14 @@ final class SampleMaster implements MasterView {
         0,
         0,
         sharingRack,
+        needingRacks,
         0,
         0,
         0,
         0,
         0,
         balancing,
+        0,
         0,
         2);
   }

@@ -209,6 +209,8 @@ public final class ChunkNode implements ChunkService {
       storeFragment(fragment, answer);
     } else if (request instanceof ChunkRequest.TierTask task) {
       tierTasks.handle(task, answer);
+    } else if (request instanceof ChunkRequest.ListTierCredentials) {
+      tierTasks.listCredentials(answer);
     } else if (request instanceof ListReplicas || chunkIdBound.isPlausible(request.chunk())) {
       engine.request(request, images.orImage(request, answer));
     } else {

@@ -37,6 +37,7 @@ public final class MetadataRestore {
   private final ClusterId cluster;
   private final String logAddress;
   private final long beyondChunk;
+  private final boolean replacesOriginal;
   private final Host host;
 
   /**
@@ -44,8 +45,11 @@ public final class MetadataRestore {
    *
    * @param logAddress host:port of the new master's Raft port
    * @param beyondChunk new chunks get ids above this one; 0 if there is no such constraint
+   * @param replacesOriginal whether the new quorum may change the buckets of its tiers at once
    */
-  public MetadataRestore(ClusterId cluster, String logAddress, long beyondChunk, Host host) {
+  public MetadataRestore(
+      ClusterId cluster, String logAddress, long beyondChunk, boolean replacesOriginal, Host host) {
+    this.replacesOriginal = replacesOriginal;
     this.cluster = cluster;
     this.logAddress = logAddress;
     this.beyondChunk = beyondChunk;
@@ -138,7 +142,13 @@ public final class MetadataRestore {
     AppliedPosition last = replay.position();
     long floor = MasterState.skipPast(beyondChunk, idFloor(host.clock().wallMillis()));
     tables.apply(
-        new AppliedPosition(last.term(), last.index() + 1), () -> state.skipIdsAfterRestore(floor));
+        new AppliedPosition(last.term(), last.index() + 1),
+        () -> {
+          state.skipIdsAfterRestore(floor);
+          if (replacesOriginal) {
+            state.confirmRestore();
+          }
+        });
     MasterIdentity identity =
         UnsafeRecovery.formatFirstMaster(
             target, cluster, logAddress, host.entropy().nextId(), host.entropy().nextId(), tables);

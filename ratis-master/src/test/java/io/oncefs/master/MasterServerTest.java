@@ -242,11 +242,16 @@ class MasterServerTest {
     Files.move(config.directory(), remains);
     long beyond = 1L << 60;
     MetadataRestore restore =
-        new MetadataRestore(CLUSTER, MasterConfig.logAddress(config.address()), beyond, host);
+        new MetadataRestore(
+            CLUSTER, MasterConfig.logAddress(config.address()), beyond, false, host);
     Path foreign = directory.resolve("foreign");
     MetadataRestore other =
         new MetadataRestore(
-            new ClusterId(new Id128(3, 4)), MasterConfig.logAddress(config.address()), 0, host);
+            new ClusterId(new Id128(3, 4)),
+            MasterConfig.logAddress(config.address()),
+            0,
+            false,
+            host);
     IOException refused = assertThrows(IOException.class, () -> other.restore(remains, foreign));
     assertTrue(String.valueOf(refused.getMessage()).contains(CLUSTER.toString()));
     MetadataRestore.Restored restored = restore.restore(remains, config.directory());

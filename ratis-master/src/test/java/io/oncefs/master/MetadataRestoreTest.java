@@ -205,7 +205,7 @@ class MetadataRestoreTest {
   }
 
   private static MetadataRestore at(long wallMillis) {
-    return new MetadataRestore(CLUSTER, LOG, 0, new StoppedHost(wallMillis));
+    return new MetadataRestore(CLUSTER, LOG, 0, false, new StoppedHost(wallMillis));
   }
 
   /** Runs the body on the tables that this master would start with. */

@@ -36,8 +36,26 @@ public interface BucketClient {
   /** Deletes an object, if it exists. */
   void delete(Tier tier, String key) throws IOException;
 
+  /** Returns a warning for each setting of the bucket that may harm a tier. */
+  List<String> inspect(Tier tier) throws IOException;
+
+  /** Returns the names of the tiers for which there are credentials. It contacts no bucket. */
+  List<String> tiersWithCredentials() throws IOException;
+
   /** Waits until background work may transfer this many bytes. */
   void throttle(int bytes);
+
+  /**
+   * Thrown by a get or a delete if the store works, but refuses the call for this object. The
+   * object may be archived or locked.
+   */
+  final class ObjectRefused extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public ObjectRefused(String message) {
+      super(message);
+    }
+  }
 
   /** An object in a listing. */
   record Entry(String key, long bytes) {}

@@ -190,6 +190,9 @@ public final class ImageReads {
         locator.forget(request.chunk());
         locator.locate(request.chunk(), current -> onDamaged(damaged, current));
       } catch (IOException failed) {
+        if (failed instanceof BucketClient.ObjectRefused) {
+          onDamage.accept(request.chunk());
+        }
         locator.forget(request.chunk());
         unavailable("cannot be read: " + failed.getMessage());
       }

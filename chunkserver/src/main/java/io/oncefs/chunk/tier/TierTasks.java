@@ -5,8 +5,6 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
-import io.oncefs.common.Slice;
-import io.oncefs.common.StoreId;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Images;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -19,14 +17,11 @@ import io.oncefs.protocol.ChunkRequest.RecallImage;
 import io.oncefs.protocol.ChunkRequest.TierTask;
 import io.oncefs.protocol.ChunkRequest.UploadImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
-import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
-import io.oncefs.protocol.Tier;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,8 +43,11 @@ public final class TierTasks {
   private static final long PROGRESS_REPLY_NANOS = 1_000_000_000L;
   private static final long RESULT_KEPT_NANOS = 3_000_000_000L;
 
+  private static final Refused TOO_MANY_TASKS =
+      new Refused(Code.OVERLOADED, 0, "this server has too many tasks in tiers");
+
   private final ClusterId cluster;
-  private final StoreId self;
+
   private final BucketClient buckets;
   private final Engine engine;
   private final EventLoop loop;
@@ -57,6 +55,7 @@ public final class TierTasks {
   private final LocalReplicas replicas;
   private final FragmentReads fragments;
   private final StripeTasks stripes;
+  private final BucketTasks bucketTasks;
 
   /** Transfers have their own threads, so that they do not delay listings and probes. */
   private final Workers transfers;
@@ -86,7 +85,7 @@ public final class TierTasks {
       FragmentReads fragments,
       TierSettings settings) {
     this.cluster = store.cluster();
-    this.self = store.store();
+    this.bucketTasks = new BucketTasks(cluster, store.store(), buckets);
     this.buckets = buckets;
     this.engine = engine;
     this.loop = loop;
@@ -126,6 +125,23 @@ public final class TierTasks {
         });
   }
 
+  /** Answers {@link ChunkRequest.ListTierCredentials}. */
+  public void listCredentials(Consumer<ChunkReply> answer) {
+    boolean accepted =
+        others.submit(
+            () -> {
+              try {
+                answer.accept(new ChunkReply.Texts(buckets.tiersWithCredentials()));
+              } catch (IOException failed) {
+                answer.accept(
+                    new Refused(Code.UNAVAILABLE, 0, String.valueOf(failed.getMessage())));
+              }
+            });
+    if (!accepted) {
+      answer.accept(TOO_MANY_TASKS);
+    }
+  }
+
   private void submit(TierTask task, Work work) {
     boolean transfer =
         task instanceof UploadImage
@@ -154,7 +170,7 @@ public final class TierTasks {
                   }
                 });
     if (!accepted) {
-      finish(task, new Refused(Code.OVERLOADED, 0, "this server has too many tasks in tiers"));
+      finish(task, TOO_MANY_TASKS);
     }
   }
 
@@ -206,17 +222,27 @@ public final class TierTasks {
       buckets.put(task.tier(), ImageFormat.key(cluster, upload.id()), image);
       result = new Images(List.of(new StoredImage(upload.id(), image.length())), "");
     } else if (task instanceof VerifyImage verify) {
-      open(verify.image()).verify();
+      result = verify(verify.image());
     } else if (task instanceof ListImages list) {
-      result = list(list);
+      result = bucketTasks.list(list);
     } else if (task instanceof DeleteImages delete) {
-      for (ImageId each : delete.ids()) {
-        buckets.delete(task.tier(), ImageFormat.key(cluster, each));
-      }
+      result = bucketTasks.delete(delete);
+    } else if (task instanceof ChunkRequest.InspectBucket) {
+      result = new ChunkReply.Texts(buckets.inspect(task.tier()));
     } else {
-      probe(task.tier());
+      bucketTasks.probe(task.tier());
     }
     finish(task, result);
+  }
+
+  private ChunkReply verify(ImageLocation image) throws IOException {
+    try {
+      open(image).verify();
+      return new ChunkReply.Done();
+    } catch (BucketClient.ObjectRefused refused) {
+      return new Refused(
+          Code.UNAVAILABLE, TierTask.OBJECT_REFUSED, BucketTasks.describe(image.id(), refused));
+    }
   }
 
   private ImageReader open(ImageLocation image) throws IOException {
@@ -227,43 +253,6 @@ public final class TierTasks {
             ? new StripeReader(image, fragments)
             : (offset, length) -> buckets.get(image.tier(), key, offset, length),
         buckets::throttle);
-  }
-
-  private Images list(ListImages request) throws IOException {
-    String directory = ImageFormat.directory(cluster);
-    List<StoredImage> images = new ArrayList<>();
-    String last = "";
-    for (BucketClient.Entry each :
-        buckets.list(
-            request.tier(),
-            directory,
-            request.startAfter().isEmpty() ? "" : directory + request.startAfter(),
-            request.max())) {
-      last = each.key().substring(directory.length());
-      ImageId id = ImageId.parse(last);
-      if (id != null) {
-        images.add(new StoredImage(id, each.bytes()));
-      }
-    }
-    if (!images.isEmpty()) {
-      // The masters judge a tier's health by its listings, and a bucket may refuse only downloads.
-      buckets.get(request.tier(), directory + images.get(0).id().name(), 0, 1);
-    }
-    return new Images(images, last);
-  }
-
-  /** Makes each kind of call that the tier needs. */
-  private void probe(Tier tier) throws IOException {
-    String key = ImageFormat.directory(cluster) + "probe-" + self;
-    Slice bytes = Slice.of(key.getBytes(StandardCharsets.UTF_8));
-    buckets.put(tier, key, BucketClient.Content.of(bytes));
-    boolean ranged = buckets.get(tier, key, 1, 2).equals(bytes.slice(1, 2));
-    boolean listed = !buckets.list(tier, key, "", 1).isEmpty();
-    buckets.delete(tier, key);
-    if (!ranged || !listed) {
-      throw new IOException(
-          "a new object " + (ranged ? "is not listed" : "cannot be read by range"));
-    }
   }
 
   private void beginRecall(RecallImage task, ImageReader reader, ChunkReply local) {

@@ -46,5 +46,15 @@ public final class MemoryBucket implements BucketClient {
   }
 
   @Override
+  public List<String> inspect(Tier tier) {
+    return List.of();
+  }
+
+  @Override
+  public List<String> tiersWithCredentials() {
+    return List.of();
+  }
+
+  @Override
   public void throttle(int bytes) {}
 }

@@ -194,13 +194,26 @@ public sealed interface ChunkReply {
   }
 
   /**
-   * Answers {@code ListImages} and {@code UploadImage}.
+   * Answers {@code ListImages}, {@code UploadImage} and a partial {@code DeleteImages}.
    *
    * @param next where the next page starts; empty if this is the last one
+   * @param refusal why the bucket refuses to serve the first listed object, or to delete one that
+   *     is not listed; empty if it has refused nothing
    */
-  record Images(List<StoredImage> images, String next) implements ChunkReply {
+  record Images(List<StoredImage> images, String next, String refusal) implements ChunkReply {
     public Images {
       images = List.copyOf(images);
+    }
+
+    public Images(List<StoredImage> images, String next) {
+      this(images, next, "");
+    }
+  }
+
+  /** Answers {@code InspectBucket} and {@code ListTierCredentials}. */
+  record Texts(List<String> texts) implements ChunkReply {
+    public Texts {
+      texts = List.copyOf(texts);
     }
   }
 

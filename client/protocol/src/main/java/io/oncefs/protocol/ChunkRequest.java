@@ -434,6 +434,11 @@ public sealed interface ChunkRequest {
   sealed interface TierTask extends ChunkRequest {
     long BUCKET_FAILED = 1;
 
+    /**
+     * The detail of an {@code UNAVAILABLE} refusal if the bucket refuses to serve this one object.
+     */
+    long OBJECT_REFUSED = 2;
+
     Tier tier();
 
     /** Returns the first chunk id for a task that concerns no chunk. */
@@ -451,6 +456,30 @@ public sealed interface ChunkRequest {
   /** Asks a server to write, read, list and delete a small object. The reply is {@code Done}. */
   @SentBy(MASTER)
   record ProbeTier(Tier tier) implements TierTask {}
+
+  /**
+   * Asks a server which settings of a bucket may harm a tier. The reply is {@link ChunkReply.Texts}
+   * with a warning for each.
+   */
+  @SentBy(MASTER)
+  record InspectBucket(Tier tier) implements TierTask {}
+
+  /**
+   * Asks a server for the names of the tiers that it has credentials for. The reply is {@link
+   * ChunkReply.Texts}.
+   */
+  @SentBy(MASTER)
+  record ListTierCredentials() implements ChunkRequest {
+    @Override
+    public ChunkId chunk() {
+      return new ChunkId(1);
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.CONTROL;
+    }
+  }
 
   /**
    * Lists the cluster's images in a bucket, by ascending name.
@@ -507,9 +536,14 @@ public sealed interface ChunkRequest {
     }
   }
 
-  /** Asks a server to delete images, which need not exist. The reply is {@code Done}. */
+  /**
+   * Asks a server to delete objects. The reply is {@code Done}.
+   *
+   * @param partial whether the server goes on if the bucket refuses to delete an object. The reply
+   *     is then {@link ChunkReply.Images} with the deleted ones.
+   */
   @SentBy(MASTER)
-  record DeleteImages(Tier tier, List<ImageId> ids) implements TierTask {
+  record DeleteImages(Tier tier, List<ImageId> ids, boolean partial) implements TierTask {
     public DeleteImages {
       ids = List.copyOf(ids);
     }

@@ -323,12 +323,28 @@ public sealed interface MasterReply {
    *
    * @param replicatedBytes the size of the sealed chunks that have replicas, each counted once; -1
    *     until the leader has scanned them, which it does only if there is a tier
+   * @param restoreUnconfirmed whether the masters were restored, and change nothing in a bucket
+   *     until an administrator confirms that
+   * @param awaitedTiers the undefined tiers that may hold the end of a restored file, which waits
+   *     for their definition. An empty name stands for the tiers of a chunkserver that is too old
+   *     to name them.
    */
-  record Tiers(List<TierStatus> tiers, long replicatedBytes) implements MasterReply {
-    public static final Tiers NONE = new Tiers(List.of(), -1);
+  record Tiers(
+      List<TierStatus> tiers,
+      long replicatedBytes,
+      boolean restoreUnconfirmed,
+      List<String> awaitedTiers)
+      implements MasterReply {
+    public static final Tiers NONE = new Tiers(List.of(), -1, false, List.of());
 
     public Tiers {
       tiers = List.copyOf(tiers);
+      awaitedTiers = List.copyOf(awaitedTiers);
+    }
+
+    /** Whether the cluster has a bucket that it may not change yet. */
+    public boolean hasPausedBuckets() {
+      return restoreUnconfirmed && tiers.stream().anyMatch(each -> !each.tier().isCode());
     }
   }
 

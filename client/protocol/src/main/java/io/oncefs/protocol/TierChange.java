@@ -27,4 +27,19 @@ public sealed interface TierChange extends MasterRequest.Change {
    */
   @SentBy(ADMIN)
   record RemoveTier(RequestId request, String name, boolean abandon) implements TierChange {}
+
+  /**
+   * Declares that restored masters replace the cluster that they were restored from. Only then do
+   * they change anything in a bucket.
+   *
+   * @param discardLost whether to delete the chunks that only the lost masters knew of, which may
+   *     hold acknowledged appends
+   */
+  @SentBy(ADMIN)
+  record ConfirmRestore(RequestId request, boolean discardLost) implements TierChange {
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V9;
+    }
+  }
 }

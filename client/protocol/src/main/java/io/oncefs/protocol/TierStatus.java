@@ -1,5 +1,7 @@
 package io.oncefs.protocol;
 
+import java.util.List;
+
 /**
  * Describes a tier as the leading master sees it.
  *
@@ -9,6 +11,9 @@ package io.oncefs.protocol;
  * @param damaged the images that are damaged or missing
  * @param toDelete the objects that wait to be deleted, counted up to 10,000
  * @param error why calls to its bucket fail; empty if they succeed
+ * @param damage what is wrong with one of the damaged images; empty if that is not known
+ * @param refusedDeletion why the bucket refuses to delete one of the objects; empty if it does not
+ * @param warnings the settings of the bucket that may harm the tier, if this leader has defined it
  */
 public record TierStatus(
     Tier tier,
@@ -17,4 +22,11 @@ public record TierStatus(
     long backlogBytes,
     long damaged,
     long toDelete,
-    String error) {}
+    String error,
+    String damage,
+    String refusedDeletion,
+    List<String> warnings) {
+  public TierStatus {
+    warnings = List.copyOf(warnings);
+  }
+}

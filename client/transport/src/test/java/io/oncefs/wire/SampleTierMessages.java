@@ -65,12 +65,16 @@ final class SampleTierMessages {
         new ChunkRequest.RecoverStripe(STRIPE),
         new ChunkRequest.StoreFragment(
             FRAGMENT.id(), FRAGMENT.frame(Position.ZERO, Slice.of(new byte[3]), HOLDER), true),
-        new ChunkRequest.DeleteImages(TIER, List.of(IMAGE)));
+        new ChunkRequest.InspectBucket(TIER),
+        new ChunkRequest.ListTierCredentials(),
+        new ChunkRequest.DeleteImages(TIER, List.of(IMAGE), true));
   }
 
   static List<ChunkReply> results() {
     return List.of(
-        new ChunkReply.Images(List.of(new ChunkReply.StoredImage(IMAGE, 2_000)), IMAGE.name()),
+        new ChunkReply.Images(
+            List.of(new ChunkReply.StoredImage(IMAGE, 2_000)), IMAGE.name(), "locked"),
+        new ChunkReply.Texts(List.of("archive", "")),
         new ChunkReply.Stripe(STRIPE),
         new ChunkReply.Replicas(
             List.of(
@@ -82,6 +86,8 @@ final class SampleTierMessages {
   static List<MasterRequest> requests() {
     return List.of(
         new TierChange.SetTier(ID, TIER),
+        new TierChange.ConfirmRestore(ID, false),
+        new TierChange.ConfirmRestore(ID, true),
         new TierChange.RemoveTier(ID, "archive", true),
         new FileChange.SetPolicy(ID, "/logs", POLICY),
         new FileChange.SetPolicy(ID, "/logs", null),
@@ -100,9 +106,21 @@ final class SampleTierMessages {
         MasterReply.Tiers.NONE,
         new MasterReply.Tiers(
             List.of(
-                new TierStatus(STRIPE.tier(), 1, 2, 3, 4, 0, ""),
-                new TierStatus(TIER, 1, 2, 3, 4, 5, "an upload timed out")),
-            6),
+                new TierStatus(STRIPE.tier(), 1, 2, 3, 4, 0, "", "", "", List.of()),
+                new TierStatus(
+                    TIER,
+                    1,
+                    2,
+                    3,
+                    4,
+                    5,
+                    "an upload timed out",
+                    "archived",
+                    "locked",
+                    List.of("versioned"))),
+            6,
+            true,
+            List.of("other")),
         new MasterReply.Chunk(new ChunkInfo(cold, END, null, "archive")),
         new MasterReply.HeartbeatAnswer(
             new Generation(1), null, true, 1, List.of(), IMAGE.chunk(), false, true));

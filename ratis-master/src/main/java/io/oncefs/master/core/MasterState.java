@@ -158,6 +158,14 @@ public final class MasterState {
     counters.raise(Counter.RESTORE_TIME_MILLIS, counters.get(Counter.CLUSTER_TIME_MILLIS));
   }
 
+  /**
+   * Lets restored masters change their buckets at once. Call it after {@link #skipIdsAfterRestore},
+   * in the same entry.
+   */
+  public void confirmRestore() {
+    counters.reset(Counter.RESTORE_UNCONFIRMED);
+  }
+
   /** Returns the floor if it is above the id, and otherwise the id plus the floor. */
   public static long skipPast(long id, long floor) {
     return id < floor ? floor : Math.addExact(id, floor);

@@ -163,7 +163,8 @@ public final class Leader implements SealContext {
             maintenance.censusMillis(),
             chunk -> seal(chunk, SealReason.REQUESTED),
             file -> allocator.openAny(file, tail -> {}),
-            this::suspectReplica);
+            this::suspectReplica,
+            suspects::isUnrepairable);
     this.tiering = new Tiering(tierEnvironment);
   }
 
@@ -352,6 +353,14 @@ public final class Leader implements SealContext {
 
   public SuspectReplicas suspects() {
     return suspects;
+  }
+
+  /**
+   * Looks for orphans on the chunkservers and in the buckets, without waiting for the next census.
+   */
+  public void findOrphans() {
+    reconciler.listAllAgain();
+    tiering.sweepAgain();
   }
 
   private void requestNewReport(StoreId store) {

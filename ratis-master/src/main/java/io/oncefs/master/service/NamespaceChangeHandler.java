@@ -96,6 +96,11 @@ final class NamespaceChangeHandler {
       levels.require(put.level(), () -> smallFiles.store(put, user, publish, answer), answer);
     } else if (change instanceof TierChange.SetTier set && !set.tier().isCode()) {
       levels.require(set.level(), () -> probeAndPropose(set, user, answer), answer);
+    } else if (change instanceof TierChange.ConfirmRestore confirm && confirm.discardLost()) {
+      PendingChange pending =
+          new PendingChange(
+              new Command.Change(confirm, user), answer.andThen(reply -> leader.findOrphans()));
+      levels.require(confirm.level(), pending::propose, answer);
     } else {
       Command.Change command = new Command.Change(change, user);
       levels.require(command.level(), new PendingChange(command, answer)::propose, answer);

@@ -37,6 +37,10 @@ public final class FakeServers implements ChunkCalls {
   private final Set<StoreId> stateCorrupt = new HashSet<>();
   private final Set<StoreId> busy = new HashSet<>();
   private long verifyNanos;
+
+  /** The tiers that every chunkserver has credentials for. */
+  List<String> tierCredentials = List.of();
+
   private final Map<StoreId, TreeMap<ChunkId, Long>> held = new HashMap<>();
   private final Set<ChunkId> open = new HashSet<>();
   private final Map<ChunkId, Fragment> fragments = new HashMap<>();
@@ -210,7 +214,9 @@ public final class FakeServers implements ChunkCalls {
     } else if (request instanceof ChunkRequest.Sealed && refusingSeals.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.UNAVAILABLE, 0, "starting");
     }
-    if (request instanceof ChunkRequest.FindRecords) {
+    if (request instanceof ChunkRequest.ListTierCredentials) {
+      reply = new ChunkReply.Texts(tierCredentials);
+    } else if (request instanceof ChunkRequest.FindRecords) {
       reply = new ChunkReply.FoundRecords(List.of(), true, false, 0);
     }
     if (request instanceof ChunkRequest.Verify && busy.contains(store)) {

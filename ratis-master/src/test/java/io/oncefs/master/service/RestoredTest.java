@@ -118,6 +118,22 @@ class RestoredTest {
   }
 
   @Test
+  void doesNotSealAtZeroWhileCredentialsNameAnUndefinedTier() {
+    ChunkInfo tail = anOpenChunkThatWasMoved();
+    cluster.servers.tierCredentials = List.of("archive");
+    cluster.servers.empty(store(spare));
+    cluster.seal(tail, SealReason.REQUESTED, false);
+    cluster.advance(60_000);
+    assertTrue(cluster.describe(tail).isOpen(), "the chunk may be in a tier that the backup lacks");
+    assertEquals(List.of("archive"), cluster.nodes.get(0).status().tiers().awaitedTiers());
+
+    cluster.servers.tierCredentials = List.of();
+    cluster.advance(10_000);
+    assertEquals(at(0), cluster.describe(tail).sealedAt());
+    assertEquals(List.of(), cluster.nodes.get(0).status().tiers().awaitedTiers());
+  }
+
+  @Test
   void doesNotSealAtZeroWhileAServerIsUnregistered() {
     ChunkInfo tail = anOpenChunkThatWasMoved();
     cluster.servers.empty(store(spare));

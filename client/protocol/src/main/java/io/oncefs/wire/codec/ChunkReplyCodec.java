@@ -94,6 +94,8 @@ public final class ChunkReplyCodec {
       answer.setReplicas(write(replicas));
     } else if (reply instanceof ChunkReply.Images images) {
       answer.setImages(TierCodec.write(images));
+    } else if (reply instanceof ChunkReply.Texts texts) {
+      answer.setTexts(TierCodec.write(texts));
     } else if (reply instanceof ChunkReply.Stripe stripe) {
       answer.setStripe(TierCodec.write(stripe.image()));
     } else if (reply instanceof Inspected inspected) {
@@ -132,6 +134,7 @@ public final class ChunkReplyCodec {
       case REPLICAS -> read(answer.getReplicas());
       case INSPECTED -> read(answer.getInspected());
       case STRIPE -> new ChunkReply.Stripe(TierCodec.read(answer.getStripe()));
+      case TEXTS -> TierCodec.read(answer.getTexts());
       case IMAGES -> TierCodec.read(answer.getImages());
       case REPLY_NOT_SET ->
           throw new IllegalArgumentException("the reply is missing or newer than this process");

@@ -121,6 +121,8 @@ public final class ChunkRequestCodec {
     } else if (request instanceof ListReplicas list) {
       call.setListReplicas(
           ListReplicasRequest.newBuilder().setChunk(list.chunk().value()).setMax(list.max()));
+    } else if (request instanceof ChunkRequest.ListTierCredentials) {
+      call.setListTierCredentials(true);
     } else if (request instanceof ChunkRequest.TierTask task) {
       call.setTierTask(TierCodec.write(task));
     } else if (request instanceof ChunkRequest.StoreFragment store) {
@@ -196,6 +198,7 @@ public final class ChunkRequestCodec {
               new ChunkId(call.getReplay().getChunk()),
               FieldChecks.notNegative("replay.version", call.getReplay().getVersion()),
               PrepareCodec.read(call.getReplay().getBatch()));
+      case LIST_TIER_CREDENTIALS -> new ChunkRequest.ListTierCredentials();
       case TIER_TASK -> TierCodec.read(call.getTierTask());
       case REQUEST_NOT_SET ->
           throw new IllegalArgumentException("the request is missing or newer than this process");

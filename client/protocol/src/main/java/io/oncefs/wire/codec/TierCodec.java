@@ -3,8 +3,10 @@ package io.oncefs.wire.codec;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Images;
 import io.oncefs.protocol.ChunkReply.StoredImage;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.DeleteImages;
 import io.oncefs.protocol.ChunkRequest.EncodeImage;
 import io.oncefs.protocol.ChunkRequest.ListImages;
@@ -33,11 +35,13 @@ import io.oncefs.wire.proto.ListImagesRequest;
 import io.oncefs.wire.proto.RequestIdProto;
 import io.oncefs.wire.proto.StoreFragmentRequest;
 import io.oncefs.wire.proto.StoredImageProto;
+import io.oncefs.wire.proto.TextsProto;
 import io.oncefs.wire.proto.TierChangeRequest;
 import io.oncefs.wire.proto.TierProto;
 import io.oncefs.wire.proto.TierStatusProto;
 import io.oncefs.wire.proto.TierTaskRequest;
 import io.oncefs.wire.proto.TiersReply;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Converts tiers, their changes and the tasks in their buckets to and from Protobuf. */
@@ -158,19 +162,43 @@ final class TierCodec {
     return ImagesProto.newBuilder()
         .addAllImages(page.images().stream().map(each -> write(each.id(), each.bytes())).toList())
         .setNext(page.next())
+        .setRefusal(FieldChecks.clipped(page.refusal()))
         .build();
   }
 
   static Images read(ImagesProto from) {
     return new Images(
         FieldChecks.list(0, Limits.PAGE_MAX, "images", from.getImagesList(), TierCodec::read),
-        FieldChecks.text(KEY_BYTES_MAX, "next key", from.getNext()));
+        FieldChecks.text(KEY_BYTES_MAX, "next key", from.getNext()),
+        message("refusal", from.getRefusal()));
+  }
+
+  static TextsProto write(ChunkReply.Texts reply) {
+    return TextsProto.newBuilder().addAllTexts(clipped(reply.texts())).build();
+  }
+
+  static ChunkReply.Texts read(TextsProto from) {
+    return new ChunkReply.Texts(messages("texts", from.getTextsList()));
+  }
+
+  private static List<String> clipped(List<String> texts) {
+    return texts.stream().limit(Limits.PAGE_MAX).map(FieldChecks::clipped).toList();
+  }
+
+  private static String message(String what, String text) {
+    return FieldChecks.text(Limits.TEXT_BYTES_MAX, what, text);
+  }
+
+  private static List<String> messages(String what, List<String> texts) {
+    return FieldChecks.list(0, Limits.PAGE_MAX, what, texts, each -> message(what, each));
   }
 
   static TierTaskRequest write(TierTask task) {
     TierTaskRequest.Builder to = TierTaskRequest.newBuilder();
     if (task instanceof ProbeTier) {
       to.setProbe(write(task.tier()));
+    } else if (task instanceof ChunkRequest.InspectBucket) {
+      to.setInspectBucket(write(task.tier()));
     } else if (task instanceof ListImages list) {
       to.setList(
           ListImagesRequest.newBuilder()
@@ -190,11 +218,12 @@ final class TierCodec {
     } else if (task instanceof RecoverStripe recover) {
       to.setRecoverStripe(write(recover.image()));
     } else {
+      DeleteImages delete = (DeleteImages) task;
       to.setDelete(
           DeleteImagesRequest.newBuilder()
               .setTier(write(task.tier()))
-              .addAllImages(
-                  ((DeleteImages) task).ids().stream().map(each -> write(each, 0)).toList()));
+              .addAllImages(delete.ids().stream().map(each -> write(each, 0)).toList())
+              .setPartial(delete.partial()));
     }
     return to.build();
   }
@@ -202,6 +231,7 @@ final class TierCodec {
   static TierTask read(TierTaskRequest from) {
     return switch (from.getTaskCase()) {
       case PROBE -> new ProbeTier(read(from.getProbe()));
+      case INSPECT_BUCKET -> new ChunkRequest.InspectBucket(read(from.getInspectBucket()));
       case LIST ->
           new ListImages(
               read(from.getList().getTier()),
@@ -224,7 +254,8 @@ final class TierCodec {
                   Limits.PAGE_MAX,
                   "images",
                   from.getDelete().getImagesList(),
-                  each -> read(each).id()));
+                  each -> read(each).id()),
+              from.getDelete().getPartial());
       case TASK_NOT_SET ->
           throw new IllegalArgumentException("the request is missing or newer than this process");
     };
@@ -234,6 +265,8 @@ final class TierCodec {
     TierChangeRequest.Builder to = TierChangeRequest.newBuilder().setRequest(request);
     if (change instanceof TierChange.RemoveTier remove) {
       return to.setRemove(remove.name()).setAbandon(remove.abandon()).build();
+    } else if (change instanceof TierChange.ConfirmRestore confirm) {
+      return to.setConfirmRestore(confirm.discardLost()).build();
     }
     return to.setSet(write(((TierChange.SetTier) change).tier())).build();
   }
@@ -243,13 +276,18 @@ final class TierCodec {
       case SET -> new TierChange.SetTier(request, read(from.getSet()));
       case REMOVE ->
           new TierChange.RemoveTier(request, text("name", from.getRemove()), from.getAbandon());
+      case CONFIRM_RESTORE -> new TierChange.ConfirmRestore(request, from.getConfirmRestore());
       case CHANGE_NOT_SET ->
           throw new IllegalArgumentException("the request is missing or newer than this process");
     };
   }
 
   static TiersReply write(MasterReply.Tiers reply) {
-    TiersReply.Builder to = TiersReply.newBuilder().setReplicatedBytes(reply.replicatedBytes());
+    TiersReply.Builder to =
+        TiersReply.newBuilder()
+            .setReplicatedBytes(reply.replicatedBytes())
+            .setRestoreUnconfirmed(reply.restoreUnconfirmed())
+            .addAllAwaitedTiers(clipped(reply.awaitedTiers()));
     for (TierStatus each : reply.tiers()) {
       TierStatusProto.Builder status =
           TierStatusProto.newBuilder()
@@ -259,7 +297,10 @@ final class TierCodec {
               .setBacklogBytes(each.backlogBytes())
               .setDamaged(each.damaged())
               .setToDelete(each.toDelete())
-              .setError(FieldChecks.clipped(each.error()));
+              .setError(FieldChecks.clipped(each.error()))
+              .setDamage(FieldChecks.clipped(each.damage()))
+              .setRefusedDeletion(FieldChecks.clipped(each.refusedDeletion()))
+              .addAllWarnings(clipped(each.warnings()));
       if (each.tier().isCode()) {
         to.addCodes(status);
       } else {
@@ -284,7 +325,12 @@ final class TierCodec {
                     each.getBacklogBytes(),
                     each.getDamaged(),
                     each.getToDelete(),
-                    FieldChecks.text(Limits.TEXT_BYTES_MAX, "error", each.getError()))),
-        from.getReplicatedBytes());
+                    message("error", each.getError()),
+                    message("damage", each.getDamage()),
+                    message("refused deletion", each.getRefusedDeletion()),
+                    messages("warnings", each.getWarningsList()))),
+        from.getReplicatedBytes(),
+        from.getRestoreUnconfirmed(),
+        messages("awaited tiers", from.getAwaitedTiersList()));
   }
 }

@@ -14,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,11 +35,25 @@ final class FakeS3 implements AutoCloseable {
     STALLED,
     /** Answers like a proxy that has lost its route. */
     PLAIN_404,
+    /** Answers like a proxy that wants a login. */
+    WEB_PAGE,
     /** Closes the connection in the middle of a download. */
     CUT_OFF
   }
 
   final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+
+  /** The keys of the objects that cannot be read. */
+  final Set<String> archived = ConcurrentHashMap.newKeySet();
+
+  /** The keys of the objects that cannot be deleted. */
+  final Set<String> locked = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The XML of the bucket's settings, by the name of their query. Reading an empty one is denied.
+   */
+  final Map<String, String> settings = new ConcurrentHashMap<>();
+
   volatile Mode mode = Mode.WORKING;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
@@ -79,6 +95,9 @@ final class FakeS3 implements AutoCloseable {
       String authorization = call.getRequestHeaders().getFirst("Authorization");
       if (now == Mode.PLAIN_404) {
         send(call, 404, "404 page not found".getBytes(UTF_8));
+      } else if (now == Mode.WEB_PAGE) {
+        call.getResponseHeaders().add("Content-Type", "text/html; charset=utf-8");
+        send(call, 200, "<html><body>Sign in</body></html>".getBytes(UTF_8));
       } else if (now == Mode.BROKEN || (now == Mode.FULL && method.equals("PUT"))) {
         refuse(call, 507, "StorageFull", "");
       } else if (!authorization.contains("Credential=" + KEY_ID + "/")) {
@@ -86,7 +105,11 @@ final class FakeS3 implements AutoCloseable {
       } else if (!path[1].equals(BUCKET)) {
         refuse(call, 404, "NoSuchBucket", "");
       } else if (path.length < 3 || path[2].isEmpty()) {
-        list(call);
+        getBucket(call);
+      } else if (method.equals("GET") && archived.contains(path[2])) {
+        refuse(call, 403, "InvalidObjectState", "");
+      } else if (method.equals("DELETE") && locked.contains(path[2])) {
+        refuse(call, 403, "AccessDenied", "");
       } else if (method.equals("PUT")) {
         objects.put(path[2], withoutChunkSignatures(body));
         send(call, 200, new byte[0]);
@@ -124,6 +147,20 @@ final class FakeS3 implements AutoCloseable {
     call.getResponseBody().flush();
   }
 
+  private void getBucket(HttpExchange call) throws IOException {
+    String query = call.getRequestURI().getRawQuery();
+    String setting = settings.get(query);
+    if (query.contains("list-type")) {
+      list(call);
+    } else if (setting == null) {
+      refuse(call, 404, "NoSuchConfiguration", "");
+    } else if (setting.isEmpty()) {
+      refuse(call, 403, "AccessDenied", "");
+    } else {
+      send(call, 200, setting.getBytes(UTF_8));
+    }
+  }
+
   private void list(HttpExchange call) throws IOException {
     Map<String, String> query = new HashMap<>();
     for (String each : call.getRequestURI().getRawQuery().split("&", -1)) {
@@ -142,7 +179,11 @@ final class FakeS3 implements AutoCloseable {
                         + each.getValue().length
                         + "</Size></Contents>")
             .collect(Collectors.joining());
-    send(call, 200, ("<ListBucketResult>" + contents + "</ListBucketResult>").getBytes(UTF_8));
+    send(
+        call,
+        200,
+        ("<ListBucketResult><IsTruncated>false</IsTruncated>" + contents + "</ListBucketResult>")
+            .getBytes(UTF_8));
   }
 
   private static void refuse(HttpExchange call, int status, String code, String message)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Logger;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** What the client makes of each way in which a store, or its credentials file, can be wrong. */
 class S3BucketClientTest {
@@ -64,6 +66,101 @@ class S3BucketClientTest {
     assertEquals("a download got HTTP 404", failureOfGet());
     store.mode = FakeS3.Mode.CUT_OFF;
     assertTrue(failureOfGet().startsWith("a download failed"));
+  }
+
+  @Test
+  void aWebPageIsNoAnswerOfTheStore() {
+    store.mode = FakeS3.Mode.WEB_PAGE;
+    for (Executable call :
+        List.<Executable>of(
+            () -> client.get(tier, "key", 0, 1_000),
+            () -> client.list(tier, "", "", 1),
+            () -> client.delete(tier, "key"))) {
+      String message = assertThrows(IOException.class, call).getMessage();
+      assertTrue(message.contains("web page"), message);
+    }
+  }
+
+  @Test
+  void tellsTheTroubleOfOneObjectFromThatOfTheStore() throws IOException {
+    store.archived.add("p/key");
+    store.locked.add("p/key");
+    assertThrows(BucketClient.ObjectRefused.class, () -> client.get(tier, "key", 0, 1));
+    assertThrows(BucketClient.ObjectRefused.class, () -> client.delete(tier, "key"));
+
+    Files.writeString(credentials, FakeS3.credentials("archive", "wrong-id"));
+    assertThrowsExactly(IOException.class, () -> client.get(tier, "key", 0, 1));
+    assertThrowsExactly(IOException.class, () -> client.delete(tier, "key"));
+  }
+
+  /** The SDK treats this property like the variable AWS_ENDPOINT_URL. The test sends no request. */
+  @Test
+  void theEnvironmentDoesNotRedirectATier() {
+    System.setProperty("aws.endpointUrl", store.endpoint());
+    try (S3Client amazon = client.newClient(new Tier("archive", "", "eu-west-1", "cold", "", 1))) {
+      assertEquals(
+          "https://cold.s3.eu-west-1.amazonaws.com/key",
+          amazon.utilities().getUrl(request -> request.bucket("cold").key("key")).toString());
+    } finally {
+      System.clearProperty("aws.endpointUrl");
+    }
+  }
+
+  private List<String> warningsWithRule(String rule) throws IOException {
+    store.settings.put(
+        "lifecycle",
+        "<LifecycleConfiguration><Rule><ID>r</ID>" + rule + "</Rule></LifecycleConfiguration>");
+    return client.inspect(tier);
+  }
+
+  private static void assertWarns(String expected, List<String> warnings) {
+    assertTrue(warnings.size() == 1 && warnings.get(0).contains(expected), warnings.toString());
+  }
+
+  @Test
+  void warnsOfLifecycleRulesThatReachItsObjects() throws IOException {
+    String enabled = "<Status>Enabled</Status>";
+    String expires = "<Expiration><Days>30</Days></Expiration>";
+    String moves = "<Transition><Days>30</Days><StorageClass>%s</StorageClass></Transition>";
+    assertWarns("loses data", warningsWithRule(enabled + expires + "<Filter/>"));
+    assertWarns("loses data", warningsWithRule(enabled + expires + "<Prefix>p</Prefix>"));
+    assertWarns("archives", warningsWithRule(enabled + moves.formatted("DEEP_ARCHIVE")));
+    for (String harmless :
+        List.of(
+            "<Status>Disabled</Status>" + expires,
+            enabled + expires + "<Filter><Prefix>other/</Prefix></Filter>",
+            enabled + expires + "<Filter><Prefix>p/tmp/</Prefix></Filter>",
+            enabled + expires + "<Filter><Tag><Key>a</Key><Value>b</Value></Tag></Filter>",
+            enabled + moves.formatted("GLACIER_IR"))) {
+      assertEquals(List.of(), warningsWithRule(harmless), harmless);
+    }
+  }
+
+  @Test
+  void warnsOfSettingsThatKeepDeletedObjects() throws IOException {
+    assertEquals(List.of(), client.inspect(tier));
+    store.settings.put(
+        "versioning",
+        "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    assertWarns("has versioning", client.inspect(tier));
+    assertEquals(
+        List.of(),
+        warningsWithRule(
+            "<Status>Enabled</Status><NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>"));
+
+    store.settings.put(
+        "object-lock",
+        "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>");
+    assertWarns("has object lock", client.inspect(tier));
+    store.settings.put("object-lock", "");
+    assertWarns("check them yourself: object lock", client.inspect(tier));
+  }
+
+  @Test
+  void namesTheTiersOfItsCredentials() throws IOException {
+    assertEquals(List.of("archive"), client.tiersWithCredentials());
+    Files.delete(credentials);
+    assertEquals(List.of(), client.tiersWithCredentials());
   }
 
   @Test

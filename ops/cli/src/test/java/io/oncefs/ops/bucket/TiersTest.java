@@ -123,7 +123,12 @@ class TiersTest {
     assertFalse(exits(2, set.replace("http://", "http://me:hunter2@")).err().contains("hunter2"));
     assertTrue(
         exits(2, "policy set / --tier archive --after 0s").err().contains("no tier named archive"));
-    exits(0, set);
+    store.settings.put(
+        "versioning",
+        "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    assertTrue(exits(0, set).err().contains("warning: the bucket has versioning"));
+    store.settings.clear();
+    assertEquals("", exits(0, set).err());
   }
 
   private void goColdAfterAnOutage(OnceFs fs) throws IOException {
@@ -200,7 +205,20 @@ class TiersTest {
   }
 
   private void comeBack(OnceFs fs) throws IOException {
+    String archived = store.objects.firstKey();
+    String locked = store.objects.higherKey(archived);
+    store.archived.add(archived);
+    store.locked.add(locked);
     exits(0, "policy clear /logs");
+    untilHealthNames(archived.substring(archived.lastIndexOf('/') + 1));
+    untilHealthNames("the object is archived");
+    untilHealthNames("cannot delete some of its unused objects");
+    until(() -> tier().get("chunks").asLong() == 1);
+    assertTrue(tier().get("error").isNull(), "the tier itself works");
+
+    store.locked.clear();
+    until(() -> store.objects.keySet().equals(store.archived));
+    store.archived.clear();
     until(() -> store.objects.isEmpty() && tier().get("toDelete").asLong() == 0);
     assertTrue(isIn("replicated", fs, "/logs/app"));
     exits(0, "tier rm archive --abandon");

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -58,6 +59,13 @@ final class CredentialsFile {
     return token.isEmpty()
         ? AwsBasicCredentials.create(id, secret)
         : AwsSessionCredentials.create(id, secret, token);
+  }
+
+  /** Returns the names of the file's sections. There are none if there is no file. */
+  static List<String> tiers(String file) throws IOException {
+    return file.isEmpty() || Files.notExists(Path.of(file))
+        ? List.of()
+        : List.copyOf(parse(file).profiles().keySet());
   }
 
   private static String unquoted(String value) {

@@ -3,6 +3,7 @@ package io.oncefs.ops.bucket;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.RateLimiter;
 import io.oncefs.chunk.tier.BucketClient;
+import io.oncefs.chunk.tier.BucketClient.ObjectRefused;
 import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Printable;
 import io.oncefs.common.Slice;
@@ -15,8 +16,10 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
@@ -25,17 +28,19 @@ import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
@@ -43,6 +48,12 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 public final class S3BucketClient implements BucketClient, AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final int ATTEMPTS = 2;
+  private static final String NOT_THE_STORE =
+      "the answer is a web page, and not the object store's; check the endpoint and any proxy";
+
+  /** The error codes of a store that does not know the caller. */
+  private static final Set<String> WRONG_CREDENTIALS =
+      Set.of("InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken");
 
   /** An upload may be as slow as this, or as its share of the bandwidth limit. */
   private static final long UPLOAD_BYTES_PER_SECOND_MIN = 512 << 10;
@@ -118,7 +129,7 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
       if (errorCode(refused).equals("NoSuchKey") || refused.statusCode() == 416) {
         return Slice.EMPTY;
       }
-      throw failure("a download", refused);
+      throw objectFailure("a download", refused);
     } catch (SdkException | UncheckedIOException | IllegalArgumentException failed) {
       throw failure("a download", failed);
     }
@@ -126,6 +137,7 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
 
   private static Slice readRange(GetObjectResponse response, InputStream body, int length)
       throws IOException {
+    requireNoPage(response);
     long announced = Objects.requireNonNullElse(response.contentLength(), (long) length);
     if (announced > length) {
       throw new IOException("the store ignores the range");
@@ -152,6 +164,10 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
                           .maxKeys(max)
                           .overrideConfiguration(options)
                           .startAfter(startAfter.isEmpty() ? null : tier.prefix() + startAfter))) {
+        // The SDK takes any well-formed XML for a listing.
+        if (page.isTruncated() == null && page.name() == null && !page.hasContents()) {
+          throw new IOException("a listing failed: " + NOT_THE_STORE);
+        }
         List<Entry> entries =
             page.contents().stream()
                 .filter(each -> each.key() != null && each.key().startsWith(tier.prefix() + prefix))
@@ -176,19 +192,43 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
   public void delete(Tier tier, String key) throws IOException {
     AwsRequestOverrideConfiguration options = options(tier, timeout);
     try {
-      client(tier)
-          .deleteObject(
-              request ->
-                  request
-                      .bucket(tier.bucket())
-                      .key(tier.prefix() + key)
-                      .overrideConfiguration(options));
+      requireNoPage(
+          client(tier)
+              .deleteObject(
+                  request ->
+                      request
+                          .bucket(tier.bucket())
+                          .key(tier.prefix() + key)
+                          .overrideConfiguration(options)));
     } catch (SdkException | UncheckedIOException | IllegalArgumentException failed) {
       if (!(failed instanceof AwsServiceException refused
           && errorCode(refused).equals("NoSuchKey"))) {
-        throw failure("a deletion", failed);
+        throw objectFailure("a deletion", failed);
       }
     }
+  }
+
+  /** Fails for the page with which a proxy or a captive portal answers in the store's place. */
+  private static void requireNoPage(SdkResponse response) throws IOException {
+    SdkHttpResponse http = response.sdkHttpResponse();
+    if (http.statusCode() == 200
+        && http.firstMatchingHeader("Content-Type")
+            .orElse("")
+            .toLowerCase(Locale.ROOT)
+            .contains("html")
+        && !http.firstMatchingHeader("Content-Length").orElse("").equals("0")) {
+      throw new IOException(NOT_THE_STORE);
+    }
+  }
+
+  @Override
+  public List<String> inspect(Tier tier) throws IOException {
+    return new BucketSettings(client(tier), tier, options(tier, timeout)).warnings();
+  }
+
+  @Override
+  public List<String> tiersWithCredentials() throws IOException {
+    return CredentialsFile.tiers(settings.credentialsFile());
   }
 
   @Override
@@ -209,39 +249,75 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
     return clients.computeIfAbsent(List.of(tier.endpoint(), tier.region()), key -> newClient(tier));
   }
 
-  /** Creates a client that reads no profile and asks no metadata service. */
-  private S3Client newClient(Tier tier) {
-    S3ClientBuilder builder =
-        S3Client.builder()
-            .region(Region.of(tier.region()))
-            .defaultsMode(DefaultsMode.STANDARD)
-            .credentialsProvider(AnonymousCredentialsProvider.create())
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(timeout.multipliedBy(3)))
-            // Other stores reject the checksums that the SDK sends by default. An image has its
-            // own.
-            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .overrideConfiguration(
-                client ->
-                    client
-                        .defaultProfileFile(ProfileFile.aggregator().build())
-                        .retryStrategy(
-                            AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                .maxAttempts(ATTEMPTS)
-                                .circuitBreakerEnabled(false)
-                                .build()));
-    return (tier.endpoint().isEmpty()
-            ? builder
-            : builder.endpointOverride(URI.create(tier.endpoint())).forcePathStyle(true))
+  /**
+   * Creates a client that reads no profile, asks no metadata service, and takes no endpoint from
+   * the environment.
+   */
+  S3Client newClient(Tier tier) {
+    return S3Client.builder()
+        .region(Region.of(tier.region()))
+        .endpointOverride(endpointOf(tier))
+        .forcePathStyle(!tier.endpoint().isEmpty())
+        .fipsEnabled(false)
+        .dualstackEnabled(false)
+        .defaultsMode(DefaultsMode.STANDARD)
+        .credentialsProvider(AnonymousCredentialsProvider.create())
+        .httpClientBuilder(
+            UrlConnectionHttpClient.builder()
+                .connectionTimeout(CONNECT_TIMEOUT)
+                .socketTimeout(timeout.multipliedBy(3)))
+        // Other stores reject the checksums that the SDK sends by default. An image has its
+        // own.
+        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+        .overrideConfiguration(
+            client ->
+                client
+                    .defaultProfileFile(ProfileFile.aggregator().build())
+                    .retryStrategy(
+                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                            .maxAttempts(ATTEMPTS)
+                            .circuitBreakerEnabled(false)
+                            .build()))
         .build();
   }
 
-  private static String errorCode(AwsServiceException refused) {
+  /**
+   * Names Amazon's endpoint too, because the SDK would otherwise prefer {@code AWS_ENDPOINT_URL}.
+   */
+  private static URI endpointOf(Tier tier) {
+    return tier.endpoint().isEmpty()
+        ? S3EndpointProvider.defaultProvider()
+            .resolveEndpoint(amazon -> amazon.region(Region.of(tier.region())))
+            .join()
+            .url()
+        : URI.create(tier.endpoint());
+  }
+
+  static String errorCode(AwsServiceException refused) {
     String code = refused.awsErrorDetails() == null ? null : refused.awsErrorDetails().errorCode();
     return code != null && code.matches("[\\w.]{1,64}") ? code : "";
+  }
+
+  /** Returns {@link ObjectRefused} if the store's answer may concern only the call's object. */
+  private static IOException objectFailure(String call, RuntimeException cause) {
+    IOException failure = failure(call, cause);
+    return cause instanceof AwsServiceException refused && isAboutObject(refused)
+        ? new ObjectRefused(String.valueOf(failure.getMessage()))
+        : failure;
+  }
+
+  private static boolean isAboutObject(AwsServiceException refused) {
+    String code = errorCode(refused);
+    return switch (refused.statusCode()) {
+      case 403, 405, 409 ->
+          !code.isEmpty()
+              && !WRONG_CREDENTIALS.contains(code)
+              && !code.equals("RequestTimeTooSkewed");
+      case 400 ->
+          code.equals("InvalidRequest") || code.equals("ObjectLocked") || code.startsWith("KMS.");
+      default -> false;
+    };
   }
 
   /** Leaves out the store's own message, which may repeat the request's credentials. */
@@ -251,11 +327,10 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
       String meaning =
           switch (code) {
             case "NoSuchBucket" -> ": the bucket does not exist";
-            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
-                ": the credentials are wrong";
+            case "InvalidObjectState" -> ": the object is archived";
             case "AccessDenied" -> ": the credentials do not permit it";
             case "PermanentRedirect", "AuthorizationHeaderMalformed" -> ": the region may be wrong";
-            default -> "";
+            default -> WRONG_CREDENTIALS.contains(code) ? ": the credentials are wrong" : "";
           };
       return new IOException(
           call + " got HTTP " + (refused.statusCode() + " " + code).strip() + meaning);

@@ -256,6 +256,7 @@ public final class ChunkImages {
    */
   public void afterRestore() {
     counters.raise(Counter.RESTORED_ATTEMPTS_TO, counters.get(Counter.NEXT_ORDER));
+    counters.raise(Counter.RESTORE_UNCONFIRMED, 1);
     for (ObjectKey each : Scans.keys(garbage.scan(null, null), Integer.MAX_VALUE)) {
       if (chunks.get(each.id().chunk()) != null) {
         garbage.delete(each);

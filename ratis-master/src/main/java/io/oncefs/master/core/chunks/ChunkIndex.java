@@ -375,11 +375,16 @@ public final class ChunkIndex {
   }
 
   /**
-   * Whether the lost masters may have issued or used this id, which is then never deleted as an
+   * Whether the lost masters may have issued or used this id, which is then not deleted as an
    * orphan.
    */
   public boolean isSpared(ChunkId chunk) {
     return isRestored(chunk) && chunk.value() >= Counters.read(source, Counter.SPARED_FROM);
+  }
+
+  /** Whether an administrator has given up whatever the lost masters stored under this id. */
+  public boolean isDiscarded(ChunkId chunk) {
+    return chunk.value() < Counters.read(source, Counter.LOST_DISCARDED_TO);
   }
 
   /**

@@ -90,6 +90,9 @@ final class ChangeAccess {
     simple(
         FileChange.SetPolicy.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(FileChange.SetFeed.class, (c, check) -> check.require(false, "is not an administrator"));
+    simple(
+        TierChange.ConfirmRestore.class,
+        (c, check) -> check.require(false, "is not an administrator"));
     simple(TierChange.SetTier.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(
         TierChange.RemoveTier.class, (c, check) -> check.require(false, "is not an administrator"));

@@ -78,6 +78,7 @@ public final class NamespaceOperations {
           row(FileChange.SetPolicy.class, new TierOperations.SetStoragePolicy()),
           row(TierChange.SetTier.class, new TierOperations.Define()),
           row(TierChange.RemoveTier.class, new TierOperations.Remove()),
+          row(TierChange.ConfirmRestore.class, new TierOperations.Confirm()),
           row(FileChange.SetPermission.class, new SetPermissionOperation()),
           row(SecurityChange.IssueToken.class, new TokenOperations.Issue()),
           row(SecurityChange.RenewToken.class, new TokenOperations.Renew()),

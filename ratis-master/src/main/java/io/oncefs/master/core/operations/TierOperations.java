@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Printable;
 import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
@@ -26,6 +27,7 @@ import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TierChange.RemoveTier;
 import io.oncefs.protocol.TierChange.SetTier;
 import java.util.List;
@@ -168,6 +170,23 @@ final class TierOperations {
       return !abandon && hasLeftovers(name, context)
           ? "still has objects to delete; wait, or pass --abandon to leave them in the bucket"
           : null;
+    }
+  }
+
+  static final class Confirm implements NamespaceOperation<TierChange.ConfirmRestore> {
+    @Override
+    public List<String> paths(TierChange.ConfirmRestore change) {
+      return List.of();
+    }
+
+    @Override
+    public Result apply(TierChange.ConfirmRestore change, OperationContext context, Stamp now) {
+      Counters counters = context.counters();
+      counters.reset(Counter.RESTORE_UNCONFIRMED);
+      if (change.discardLost()) {
+        counters.raise(Counter.LOST_DISCARDED_TO, counters.get(Counter.SPARED_TO));
+      }
+      return DONE;
     }
   }
 

@@ -65,6 +65,15 @@ public final class Counters {
     RESTORE_TIME_MILLIS("restored-led-millis", 0),
     /** The lost masters may have used or deleted the objects of uploads with lower numbers. */
     RESTORED_ATTEMPTS_TO("restored-attempts-to", 0),
+    /**
+     * 1 from a metadata restore until an administrator confirms that this cluster replaces the
+     * original. Meanwhile the leader changes nothing in a bucket.
+     */
+    RESTORE_UNCONFIRMED("restore-unconfirmed", 0),
+
+    /** An administrator has given up the chunks below this id that only lost masters knew of. */
+    LOST_DISCARDED_TO("lost-discarded-to", 0),
+
     /** The number of tiers. While it is 0, the tables of images are empty. */
     TIERS("tiers", 0),
     /** The number of change feeds that are not retired. */
@@ -161,6 +170,11 @@ public final class Counters {
     if (difference != 0) {
       counters.put(counter.key, get(counter) + difference);
     }
+  }
+
+  /** Gives the counter its initial value. */
+  public void reset(Counter counter) {
+    counters.delete(counter.key);
   }
 
   /** Raises the counter to at least this value, and returns its new value. */

@@ -76,6 +76,23 @@ public final class TierIndex {
     return attempt < Counters.read(source, Counter.RESTORED_ATTEMPTS_TO);
   }
 
+  /**
+   * Whether the masters were restored, and may be a copy of a cluster that still uses the buckets.
+   * They must then change nothing there.
+   */
+  public boolean isRestoreUnconfirmed() {
+    return Counters.read(source, Counter.RESTORE_UNCONFIRMED) > 0;
+  }
+
+  /**
+   * Whether a chunk has an image that was verified after the last restore, so that no earlier one
+   * is needed.
+   */
+  public boolean hasImageSinceRestore(ChunkId chunk) {
+    ImageRow image = image(chunk);
+    return image != null && !isRestored(image);
+  }
+
   /** Whether a fragment belongs to a stripe that is being written, and so has no row yet. */
   public boolean isBeingWritten(Fragment fragment) {
     ImageRow upload = upload(fragment.image().chunk());
@@ -96,7 +113,12 @@ public final class TierIndex {
 
   /** Returns the first objects of a tier that must be deleted. */
   public List<ImageId> garbage(String tier, int max) {
-    ObjectKey first = new ObjectKey(tier, new ImageId(new ChunkId(1), 0));
+    return garbage(tier, new ImageId(new ChunkId(1), 0), max);
+  }
+
+  /** Like {@link #garbage(String, int)}, from an object on. */
+  public List<ImageId> garbage(String tier, ImageId from, int max) {
+    ObjectKey first = new ObjectKey(tier, from);
     ObjectKey end = new ObjectKey(tier, new ImageId(new ChunkId(Long.MAX_VALUE), Long.MAX_VALUE));
     return Scans.keys(source.rows(TierTables.GARBAGE).scan(first, end), max).stream()
         .map(ObjectKey::id)
@@ -126,6 +148,7 @@ public final class TierIndex {
     } else if (chunk == null) {
       boolean ofLostMasters =
           number >= Counters.read(source, Counter.SPARED_FROM)
+              && number >= Counters.read(source, Counter.LOST_DISCARDED_TO)
               && number < Counters.read(source, Counter.SPARED_TO)
               && source.rows(TierTables.FREED).get(id.chunk()) == null;
       return ofLostMasters && isRestored(id.attempt()) ? Fate.KEEP : Fate.DELETE;

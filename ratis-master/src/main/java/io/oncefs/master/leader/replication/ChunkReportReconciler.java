@@ -140,6 +140,9 @@ public final class ChunkReportReconciler {
     /** Whether a discrepancy remains unresolved. */
     private boolean unsettled;
 
+    /** Whether another listing must follow at once. */
+    private boolean again;
+
     private long finishedNanos;
 
     Listing(Generation generation) {
@@ -169,7 +172,8 @@ public final class ChunkReportReconciler {
       boolean due =
           listing == null
               || !listing.generation.equals(server.generation())
-              || (listing.finished && now - listing.finishedNanos > intervalNanos(listing));
+              || (listing.finished
+                  && (listing.again || now - listing.finishedNanos > intervalNanos(listing)));
       if (!liveness.isLive(server.store(), now) || inFlight >= CONCURRENT_MAX) {
         continue;
       }
@@ -243,6 +247,11 @@ public final class ChunkReportReconciler {
       listing.unsettled = true;
       listing.reconciled = false;
     }
+  }
+
+  /** Has every chunkserver listed again soon. */
+  public void listAllAgain() {
+    listings.values().forEach(each -> each.again = true);
   }
 
   /**
@@ -347,6 +356,7 @@ public final class ChunkReportReconciler {
         if (fragment != null
             && coded != null
             && index.isSpared(each.chunk())
+            && !new TierIndex(rows).hasImageSinceRestore(coded.id())
             && each.state() == ReplicaState.SEALED) {
           StoredFragment stored =
               new StoredFragment(each.prepared(), new Replica(store, listing.generation));

@@ -171,6 +171,11 @@ public final class SuspectReplicas {
     return Stream.concat(unrepairable.stream(), queue.all().map(Suspect::chunk)).distinct();
   }
 
+  /** Whether a chunk or a fragment has a bad replica that nothing can replace. */
+  public boolean isUnrepairable(ChunkId chunk) {
+    return unrepairable.contains(chunk);
+  }
+
   /** Returns the number of chunks that have a bad replica and no verified intact one. */
   public long unrepairable() {
     return unrepairable.size();

@@ -125,13 +125,16 @@ final class ChunkMove {
     ImageLocation image = state.image();
     ImageRow upload = state.upload();
     if (check && image != null) {
-      verify(image, () -> logIf(state.damaged(), ImageStep.of(Kind.INTACT, image)));
+      verify(image, () -> onIntact(image));
     } else if (upload != null && (goal == null || state.pendingTier() == null)) {
       logIf(
           true, ImageStep.of(Kind.CANCEL, upload.tier(), new ImageId(row.id(), upload.attempt())));
     } else if (state.pendingTier() == null) {
       done.run();
-    } else if (image != null && image.tier().equals(goal) && state.reliable()) {
+    } else if (image != null
+        && image.tier().equals(goal)
+        && state.reliable()
+        && !context.isUnrepairable(image)) {
       verify(image, () -> logIf(isComplete(image), ImageStep.of(Kind.RELEASE, image)));
     } else if (holders.isEmpty()) {
       recall();
@@ -141,6 +144,18 @@ final class ChunkMove {
       verifyReplicas(image, 0);
     } else {
       done.run();
+    }
+  }
+
+  /**
+   * A stripe can be readable although none of its damaged fragments can be rebuilt, if their damage
+   * is at different offsets. Its chunk is then recalled, and coded again.
+   */
+  private void onIntact(ImageLocation image) {
+    if (!state.damaged() && holders.isEmpty() && context.isUnrepairable(image)) {
+      recall();
+    } else {
+      logIf(state.damaged(), ImageStep.of(Kind.INTACT, image));
     }
   }
 
@@ -159,7 +174,7 @@ final class ChunkMove {
     ErasureCode code = tier.code();
     List<ServerRow> targets =
         code == null ? List.of() : StripeEncoding.place(context, code, sealedAt.length());
-    if ((code != null && targets.size() < code.fragments())
+    if ((code == null ? !context.mayChangeBuckets() : targets.size() < code.fragments())
         || !context.health(tier.name()).tryStart(UploadImage.class, context.nanos())) {
       done.run();
       return;
@@ -235,31 +250,67 @@ final class ChunkMove {
             ifIntact.run();
             return;
           }
-          boolean news = !state.damaged() && TierContext.isRefused(reply, Code.CORRUPT);
+          String problem =
+              reply instanceof Refused refused && isOfImage(refused) ? refused.message() : null;
+          boolean news = !state.damaged() && problem != null;
+          if (problem != null) {
+            context.health(image.tier().name()).recordDamage(problem);
+          }
           if (news) {
-            LOG.error("{}", ((Refused) reply).message());
+            LOG.error("{}", problem);
           }
           logIf(news, ImageStep.of(Kind.DAMAGED, image));
         });
   }
 
+  /** An object that the bucket refuses to serve counts as damaged until it is served again. */
+  private static boolean isOfImage(Refused refused) {
+    return refused.code() == Code.CORRUPT
+        || (refused.code() == Code.UNAVAILABLE
+            && refused.detail() == ChunkRequest.TierTask.OBJECT_REFUSED);
+  }
+
   /**
-   * Orders the first replica, which is copied from the image. Re-replication then makes the others.
+   * Makes the first replica from the image. Re-replication then makes the others. An object is
+   * tried first, because a copy that cannot succeed would hold up the other recalls.
    */
   private void recall() {
     ImageLocation image = state.image();
     boolean copying = live.stream().anyMatch(each -> row.isReplica(each.store()));
-    ServerRow target =
-        live.stream()
-            .filter(
-                each -> context.acceptsReplica(each, sealedAt.length()) && hasRoomForOrder(each))
-            .findFirst()
-            .orElse(null);
+    ServerRow target = recallTarget();
     if (image == null
         || state.damaged()
         || copying
         || target == null
         || context.health(image.tier().name()).isFailing(ChunkRequest.ListImages.class)) {
+      done.run();
+    } else if (image.tier().isCode()) {
+      orderCopy(target);
+    } else {
+      context.call(
+          target,
+          TierSweep.listingAt(image.tier(), image.id()),
+          reply -> {
+            if (!(reply instanceof ChunkReply.Images page)) {
+              done.run();
+            } else if (page.refusal().isEmpty()) {
+              orderCopy(recallTarget());
+            } else {
+              verify(image, () -> orderCopy(recallTarget()));
+            }
+          });
+    }
+  }
+
+  private @Nullable ServerRow recallTarget() {
+    return live.stream()
+        .filter(each -> context.acceptsReplica(each, sealedAt.length()) && hasRoomForOrder(each))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void orderCopy(@Nullable ServerRow target) {
+    if (target == null) {
       done.run();
     } else {
       CopyPlan plan = new CopyPlan(row.id(), new Candidate(target.store(), target.generation()));

@@ -34,9 +34,13 @@ final class ChunkMover {
     this.context = context;
   }
 
-  /** Queues a chunk, unless the queue is full. */
+  /**
+   * Queues a chunk, unless the queue is full. Checks get half of it, so that many damaged images do
+   * not keep other chunks from moving.
+   */
   void add(ChunkId chunk, boolean check) {
-    if (queued.size() < QUEUED_MAX && (check || !running.contains(chunk))) {
+    if (queued.size() < (check ? QUEUED_MAX / 2 : QUEUED_MAX)
+        && (check || !running.contains(chunk))) {
       queued.merge(chunk, check, Boolean::logicalOr);
     }
   }

@@ -1,5 +1,6 @@
 package io.oncefs.master.leader.tier;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.ImageStep;
 import io.oncefs.master.model.ImageStep.Kind;
@@ -8,43 +9,82 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest.DeleteImages;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.Tier;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
-/** Deletes the objects that the tables list as garbage, one batch for each tier at a time. */
+/**
+ * Deletes the objects of one tier that the tables list as garbage, in passes of one batch at a
+ * time. It passes over an object that the bucket refuses to delete, and tries it again later.
+ */
 final class ImageDeleter {
   private static final int BATCH = 100;
+  private static final ImageId FIRST = new ImageId(new ChunkId(1), 0);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final TierContext context;
-  private final Set<String> busy = new HashSet<>();
+  private final Tier tier;
+  private ImageId next = FIRST;
+  private boolean busy;
+  private long dueNanos;
+  private boolean refusedInPass;
+  private String refusal = "";
 
-  ImageDeleter(TierContext context) {
+  ImageDeleter(TierContext context, Tier tier) {
     this.context = context;
+    this.tier = tier;
+    this.dueNanos = context.nanos();
   }
 
-  void tick(Tier tier) {
-    String name = tier.name();
-    List<ImageId> garbage =
-        busy.contains(name)
-            ? List.of()
-            : context.read(rows -> new TierIndex(rows).garbage(name, BATCH));
-    List<ServerRow> live = garbage.isEmpty() ? List.of() : context.liveServers();
-    if (live.isEmpty() || !context.health(name).tryStart(DeleteImages.class, context.nanos())) {
+  /** Returns why the bucket keeps one of the objects, or an empty string. */
+  String refusal() {
+    return refusal;
+  }
+
+  void tick() {
+    if (busy || context.nanos() - dueNanos < 0 || !context.mayChangeBuckets()) {
       return;
     }
-    busy.add(name);
-    context.run(
-        live.get(0),
-        new DeleteImages(tier, garbage),
-        reply -> {
-          if (reply instanceof ChunkReply.Done) {
-            context.propose(
-                garbage.stream().map(each -> ImageStep.of(Kind.DELETED, name, each)).toList(),
-                applied -> busy.remove(name));
-          } else {
-            busy.remove(name);
-          }
-        });
+    List<ImageId> garbage =
+        context.read(rows -> new TierIndex(rows).garbage(tier.name(), next, BATCH));
+    if (garbage.isEmpty()) {
+      endPass();
+      return;
+    }
+    List<ServerRow> live = context.liveServers();
+    if (!live.isEmpty()
+        && context.health(tier.name()).tryStart(DeleteImages.class, context.nanos())) {
+      busy = true;
+      context.run(
+          live.get(0), new DeleteImages(tier, garbage, true), reply -> onReply(garbage, reply));
+    }
+  }
+
+  private void endPass() {
+    dueNanos = context.nanos() + (refusedInPass ? RETRY_NANOS : 0);
+    refusal = refusedInPass ? refusal : "";
+    refusedInPass = false;
+    next = FIRST;
+  }
+
+  private void onReply(List<ImageId> batch, ChunkReply reply) {
+    List<ImageId> deleted = reply instanceof ChunkReply.Done ? batch : List.of();
+    if (reply instanceof ChunkReply.Images partial) {
+      deleted =
+          partial.images().stream()
+              .map(ChunkReply.StoredImage::id)
+              .filter(batch::contains)
+              .toList();
+      refusal = partial.refusal();
+      refusedInPass = true;
+      ImageId last = batch.get(batch.size() - 1);
+      next = new ImageId(last.chunk(), last.attempt() + 1);
+    }
+    if (deleted.isEmpty()) {
+      busy = false;
+    } else {
+      context.propose(
+          deleted.stream().map(each -> ImageStep.of(Kind.DELETED, tier.name(), each)).toList(),
+          applied -> busy = false);
+    }
   }
 }

@@ -8,7 +8,6 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.ChunkRow;
-import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.ImageStep;
 import io.oncefs.master.model.ImageStep.Kind;
 import io.oncefs.master.model.Replica;
@@ -190,10 +189,7 @@ final class RestoredStripes {
 
   private static boolean isSettled(RowSource rows, Found stripe, ChunkRow chunk) {
     ChunkRow.Decision decision = chunk.decision();
-    TierIndex tiers = new TierIndex(rows);
-    ImageRow image = tiers.image(chunk.id());
-    boolean superseded = image != null && !tiers.isRestored(image);
-    return superseded
+    return new TierIndex(rows).hasImageSinceRestore(chunk.id())
         || stripe.fragments.isEmpty()
         || new ChunkIndex(rows).row(stripe.sample.id()) != null
         || (decision != null && !decision.at().equals(stripe.sample.sealedAt()));

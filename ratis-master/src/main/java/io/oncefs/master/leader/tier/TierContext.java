@@ -5,6 +5,7 @@ import io.oncefs.common.CopySpace;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.ImageStep;
 import io.oncefs.master.model.Result;
@@ -16,6 +17,7 @@ import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.TierTask;
 import io.oncefs.protocol.Destination;
+import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.rpc.CallListener;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * What the tier work of one period of leadership shares: the tables, the log, calls to
@@ -83,6 +86,17 @@ final class TierContext {
             .adminState(server.store())
             .at(clusterTimeMillis())
             .acceptsNewReplicas();
+  }
+
+  /** See {@link TierIndex#isRestoreUnconfirmed}. */
+  boolean mayChangeBuckets() {
+    return !read(rows -> new TierIndex(rows).isRestoreUnconfirmed());
+  }
+
+  /** Whether a stripe has a damaged fragment, and too few intact ones to rebuild it. */
+  boolean isUnrepairable(ImageLocation image) {
+    return IntStream.range(0, image.fragments().size())
+        .anyMatch(each -> environment.isUnrepairable().test(image.fragment(each).id()));
   }
 
   /** Reports a replica for the usual check and repair. */

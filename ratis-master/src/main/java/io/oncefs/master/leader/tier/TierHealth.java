@@ -7,6 +7,7 @@ import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.TierTask;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -24,6 +25,9 @@ final class TierHealth {
   private final String tier;
   private final Runnable onError;
   private final Map<Class<? extends TierTask>, Failing> failing = new LinkedHashMap<>();
+
+  private String damage = "";
+  private List<String> warnings = List.of();
 
   private record Failing(String error, long pauseNanos, long retryNanos) {}
 
@@ -52,7 +56,9 @@ final class TierHealth {
   }
 
   private static boolean isOfBucket(Refused refused) {
-    return refused.code() == Code.UNAVAILABLE && refused.detail() == TierTask.BUCKET_FAILED;
+    return refused.code() == Code.UNAVAILABLE
+        && (refused.detail() == TierTask.BUCKET_FAILED
+            || refused.detail() == TierTask.OBJECT_REFUSED);
   }
 
   private void fail(
@@ -97,5 +103,23 @@ final class TierHealth {
   /** Returns the cause of a current failure, or an empty string. */
   String error() {
     return failing.values().stream().map(Failing::error).findFirst().orElse("");
+  }
+
+  /** Remembers what is wrong with a damaged image, as an example. */
+  void recordDamage(String problem) {
+    damage = problem;
+  }
+
+  String damage() {
+    return damage;
+  }
+
+  /** Remembers the harmful settings of the bucket. */
+  void recordWarnings(List<String> found) {
+    warnings = found;
+  }
+
+  List<String> warnings() {
+    return warnings;
   }
 }

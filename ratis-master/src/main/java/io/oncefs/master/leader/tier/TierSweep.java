@@ -14,6 +14,7 @@ import io.oncefs.master.tables.Cursor;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.StoredImage;
 import io.oncefs.protocol.ChunkRequest.ListImages;
+import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.Tier;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,6 +45,7 @@ final class TierSweep {
   private final ChunkMover mover;
   private final long periodNanos;
   private final RestoredImages restored;
+  private final ImageDeleter deleter;
 
   /** Where the sweep continues; null between sweeps. */
   private @Nullable String after;
@@ -65,6 +67,7 @@ final class TierSweep {
     this.mover = mover;
     this.periodNanos = periodNanos;
     this.restored = new RestoredImages(context, tier);
+    this.deleter = new ImageDeleter(context, tier);
     this.sweepDueNanos = context.nanos();
     this.callDueNanos = sweepDueNanos;
   }
@@ -77,6 +80,18 @@ final class TierSweep {
     return restored;
   }
 
+  ImageDeleter deleter() {
+    return deleter;
+  }
+
+  /**
+   * Returns the request that lists an object and reads its first byte. It lists the next object if
+   * this one is missing.
+   */
+  static ListImages listingAt(Tier tier, ImageId object) {
+    return new ListImages(tier, new ImageId(object.chunk(), object.attempt() - 1).name(), 1);
+  }
+
   /** Starts a sweep soon, or another one if one is running. */
   void sweepAgain() {
     again = true;
@@ -84,6 +99,7 @@ final class TierSweep {
 
   void tick() {
     restored.tick();
+    deleter.tick();
     long now = context.nanos();
     if (!busy && after == null && (again || now - sweepDueNanos >= 0)) {
       again = false;
@@ -103,12 +119,26 @@ final class TierSweep {
         reply -> {
           if (!(reply instanceof ChunkReply.Images page)) {
             resumeAfter(RETRY_NANOS);
-          } else if (from == null) {
+            return;
+          }
+          if (!page.refusal().isEmpty()) {
+            checkRefused(page);
+          }
+          if (from == null) {
             resumeAfter(PING_NANOS);
           } else {
             onPage(page);
           }
         });
+  }
+
+  /** Has the object that the bucket refuses checked, if a chunk relies on it. */
+  private void checkRefused(ChunkReply.Images page) {
+    page.images().stream()
+        .limit(1)
+        .map(each -> each.id().chunk())
+        .filter(each -> context.read(rows -> new TierIndex(rows).hasIntactImage(each)))
+        .forEach(each -> mover.add(each, true));
   }
 
   private void resumeAfter(long nanos) {

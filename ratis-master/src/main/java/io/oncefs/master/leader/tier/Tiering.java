@@ -7,19 +7,19 @@ import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.Counts;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Replica;
-import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.model.StoredFragment;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.seal.SearchResult;
-import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.Fragment;
-import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.Tier;
@@ -28,14 +28,13 @@ import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +46,7 @@ public final class Tiering {
   private final TierContext context;
   private final ChunkMover mover;
   private final TierScan scan;
-  private final ImageDeleter deleter;
+  private final UndefinedTiers undefinedTiers;
   private final RestoredStripes restoredStripes;
   private final Map<String, TierSweep> sweeps = new TreeMap<>();
   private long damagedStripes;
@@ -59,6 +58,7 @@ public final class Tiering {
    * @param seal starts the seal of a chunk, unless it is sealed or being sealed
    * @param openTail starts to open a tail of a file
    * @param suspectReplica reports a replica that may be bad
+   * @param isUnrepairable whether a fragment is damaged and cannot be rebuilt
    */
   public record Environment(
       Host host,
@@ -71,7 +71,8 @@ public final class Tiering {
       long sweepMillis,
       Consumer<ChunkId> seal,
       Consumer<FileId> openTail,
-      BiConsumer<StoreId, ChunkId> suspectReplica) {}
+      BiConsumer<StoreId, ChunkId> suspectReplica,
+      Predicate<ChunkId> isUnrepairable) {}
 
   public Tiering(Environment environment) {
     this.environment = environment;
@@ -82,7 +83,7 @@ public final class Tiering {
             context,
             mover,
             new TailRetirement(context, environment.seal(), environment.openTail()));
-    this.deleter = new ImageDeleter(context);
+    this.undefinedTiers = new UndefinedTiers(context);
     this.restoredStripes = new RestoredStripes(context);
   }
 
@@ -106,7 +107,7 @@ public final class Tiering {
         rows.stream().filter(each -> each.tier().isCode()).mapToLong(TierRow::damaged).sum();
     if (damaged > damagedStripes) {
       // After a metadata restore, such a chunk may be in a bucket.
-      sweeps.values().forEach(TierSweep::sweepAgain);
+      sweepAgain();
     }
     damagedStripes = damaged;
     long sweepNanos = TimeUnit.MILLISECONDS.toNanos(environment.sweepMillis());
@@ -115,12 +116,16 @@ public final class Tiering {
         sweeps
             .computeIfAbsent(each.name(), name -> new TierSweep(context, each, mover, sweepNanos))
             .tick();
-        deleter.tick(each);
       }
       if (!scan.isDestination(each.name())) {
         context.health(each.name()).forget(ChunkRequest.UploadImage.class);
       }
     }
+  }
+
+  /** Compares every bucket with the tables soon. */
+  public void sweepAgain() {
+    sweeps.values().forEach(TierSweep::sweepAgain);
   }
 
   private List<TierRow> tiers() {
@@ -158,7 +163,19 @@ public final class Tiering {
       awaited |= sweep == null || sweep.restored().mayHold(chunk);
       recalled = recalled == null && sweep != null ? sweep.restored().recalled(chunk) : recalled;
     }
-    return onServers.withTiers(awaited && recalled == null, recalled);
+    return onServers.withTiers(
+        recalled == null && (awaited || (isInFile(chunk) && undefinedTiers.mayExist())), recalled);
+  }
+
+  /** Whether a chunk's file still exists, if only in the trash. */
+  private boolean isInFile(ChunkId chunk) {
+    return context.read(
+        rows -> {
+          ChunkIndex index = new ChunkIndex(rows);
+          ChunkRow row = index.row(chunk);
+          FileRow file = row == null ? null : index.owner(row);
+          return file != null && rows.rows(NamespaceTables.DETACHED).get(file.id()) == null;
+        });
   }
 
   /**
@@ -166,72 +183,7 @@ public final class Tiering {
    * there is none.
    */
   public void probe(Tier tier, Consumer<@Nullable Failed> answer) {
-    List<ServerRow> live = context.liveServers();
-    if (live.isEmpty()) {
-      answer.accept(
-          new Failed(Failed.Code.UNAVAILABLE, "no chunkserver is live to try the bucket"));
-    }
-    Set<ServerRow> awaited = new HashSet<>(live);
-    for (ServerRow server : live) {
-      context.call(
-          server,
-          new ChunkRequest.ProbeTier(tier),
-          reply -> {
-            if (!awaited.remove(server)) {
-              return;
-            }
-            if (reply instanceof ChunkReply.Refused refused) {
-              awaited.clear();
-              answer.accept(
-                  new Failed(
-                      refused.detail() == ChunkRequest.TierTask.BUCKET_FAILED
-                          ? Failed.Code.INVALID
-                          : Failed.Code.UNAVAILABLE,
-                      "chunkserver "
-                          + server.address()
-                          + " cannot use "
-                          + tier.url()
-                          + ": "
-                          + refused.message()));
-            } else if (awaited.isEmpty()) {
-              requireImages(tier, server, answer);
-            }
-          });
-    }
-  }
-
-  /** A tier that holds chunks may get another endpoint only if that leads to the same objects. */
-  private void requireImages(Tier tier, ServerRow server, Consumer<@Nullable Failed> answer) {
-    TierRow current = context.read(rows -> new TierIndex(rows).tier(tier.name()));
-    boolean moved =
-        current != null
-            && current.images() > 0
-            && !current.tier().endpoint().equals(tier.endpoint());
-    ImageId sample = moved ? context.read(rows -> new TierIndex(rows).anyImage(tier.name())) : null;
-    if (sample == null) {
-      answer.accept(null);
-      return;
-    }
-    String before = new ImageId(sample.chunk(), sample.attempt() - 1).name();
-    context.call(
-        server,
-        new ChunkRequest.ListImages(tier, before, 1),
-        reply -> {
-          if (!(reply instanceof ChunkReply.Images page)) {
-            answer.accept(new Failed(Failed.Code.UNAVAILABLE, "the bucket could not be listed"));
-          } else if (page.images().stream().anyMatch(each -> each.id().equals(sample))) {
-            answer.accept(null);
-          } else {
-            answer.accept(
-                new Failed(
-                    Failed.Code.INVALID,
-                    "tier "
-                        + tier.name()
-                        + " has objects that this endpoint lacks, such as "
-                        + sample.name()
-                        + "; to move them, define another tier and change the policies"));
-          }
-        });
+    new TierProbe(context, tier, answer).start();
   }
 
   public MasterReply.Tiers status() {
@@ -240,6 +192,8 @@ public final class Tiering {
       String name = each.tier().name();
       long toDelete =
           context.read(rows -> new TierIndex(rows).garbage(name, Counts.COUNT_MAX)).size();
+      TierSweep sweep = sweeps.get(name);
+      TierHealth health = context.health(name);
       all.add(
           new TierStatus(
               each.tier(),
@@ -248,9 +202,16 @@ public final class Tiering {
               scan.backlogBytes(name),
               each.damaged(),
               toDelete,
-              error(each)));
+              error(each),
+              each.damaged() > 0 ? health.damage() : "",
+              sweep == null ? "" : sweep.deleter().refusal(),
+              health.warnings()));
     }
-    return new MasterReply.Tiers(all, all.isEmpty() ? -1 : scan.replicatedBytes());
+    return new MasterReply.Tiers(
+        all,
+        all.isEmpty() ? -1 : scan.replicatedBytes(),
+        !context.mayChangeBuckets(),
+        undefinedTiers.awaited());
   }
 
   private String error(TierRow row) {

@@ -18,8 +18,11 @@ import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.tier.TierCommand;
 import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
@@ -182,6 +185,12 @@ public final class MetadataCommand {
               paramLabel = "FILE",
               description = "The cluster's configuration file.")
           @Nullable Path file,
+      @Option(
+              names = "--replaces-original",
+              description =
+                  "Declare that the original cluster is gone for good, as `metadata confirm` does."
+                      + " Never use it for a rehearsal.")
+          boolean replacesOriginal,
       @Option(names = "--yes", description = "Confirm the restore.") boolean yes)
       throws Exception {
     RangeCheck.check("--beyond-chunk", beyondChunk, 0, CHUNK_MAX);
@@ -196,11 +205,15 @@ public final class MetadataCommand {
           "repeat this command with --yes");
     }
     return HomeLock.withLock(
-        location.home(), () -> restore(options, location, source, beyondChunk));
+        location.home(), () -> restore(options, location, source, beyondChunk, replacesOriginal));
   }
 
   private static int restore(
-      OutputOptions options, MasterLocation location, Path source, long beyondChunk)
+      OutputOptions options,
+      MasterLocation location,
+      Path source,
+      long beyondChunk,
+      boolean replacesOriginal)
       throws IOException, CommandFailure, InterruptedException {
     requireNoOtherMaster(location);
     location.requireStopped();
@@ -212,6 +225,7 @@ public final class MetadataCommand {
                 location.quorum().cluster(),
                 MasterPorts.raft(location.master()),
                 beyondChunk,
+                replacesOriginal,
                 new RealHost(new HaltOnFault()))
             .restore(source, scratch);
     Path quarantined = location.quarantine();
@@ -220,6 +234,47 @@ public final class MetadataCommand {
         source.equals(location.data()) && quarantined != null ? quarantined : source;
     location.start();
     report(options, location, restoredFrom, restored);
+    if (!replacesOriginal) {
+      options.say(
+          "nothing is uploaded to or deleted from the bucket of a tier until you declare that this"
+              + " cluster replaces the original:");
+      options.say(
+          "  oncefs metadata confirm --yes --config " + ShellQuote.of(location.configuration()));
+    }
+    return ExitCode.OK.number();
+  }
+
+  @Command(
+      name = "confirm",
+      mixinStandardHelpOptions = true,
+      description =
+          "Declares that a restored cluster replaces the original, which must never run again. Only"
+              + " then does it upload to and delete from the buckets of its tiers. Never confirm a"
+              + " rehearsal, because it would delete objects that the original needs.")
+  int confirm(
+      @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
+      @Option(
+              names = "--discard-lost",
+              description =
+                  "Also delete the replicas, fragments and objects of the chunks that were opened"
+                      + " after the backup. They belong to no file, but may hold the only copy of"
+                      + " acknowledged appends.")
+          boolean discardLost,
+      @Option(names = "--yes", description = "Confirm that the original is gone for good.")
+          boolean yes)
+      throws CommandFailure, InterruptedException {
+    if (!yes) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "this would let the cluster delete objects that the original cluster needs if it still"
+              + " runs"
+              + (discardLost ? ", and delete the chunks that the backup lacks" : "")
+              + "; nothing was done",
+          "repeat this command with --yes");
+    }
+    TierCommand.change(cluster, request -> new TierChange.ConfirmRestore(request, discardLost));
+    options.confirm("the cluster replaces the original", Map.of("discardLost", discardLost));
     return ExitCode.OK.number();
   }
 

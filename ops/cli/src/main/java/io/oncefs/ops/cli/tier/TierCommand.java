@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.tier;
 
+import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
@@ -9,6 +10,7 @@ import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.Tier;
@@ -37,10 +39,12 @@ public final class TierCommand {
           "Defines a tier, or replaces all its settings. Every live chunkserver first tries the"
               + " bucket, with the keys in the section [NAME] of its file"
               + " oncefs.chunkserver.tier-credentials. Take a metadata backup afterwards, because a"
-              + " restore needs the definition.",
+              + " restore needs the definition. The command warns if the bucket's versioning,"
+              + " object lock or lifecycle rules may harm the tier.",
       footer = "oncefs tier set archive s3://logs/oncefs --endpoint https://s3.example.com")
   int set(
       @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
       @Parameters(index = "0", paramLabel = "NAME", description = "The name that policies use.")
           String name,
       @Parameters(
@@ -81,8 +85,26 @@ public final class TierCommand {
     if (problem != null) {
       throw new CommandFailure(ExitCode.USAGE, problem);
     }
-    change(cluster, request -> new TierChange.SetTier(request, tier));
+    try (ChunkInspector masters = cluster.inspector()) {
+      masters.changeTier(request -> new TierChange.SetTier(request, tier));
+      MasterReply.Tiers status = masters.tiers();
+      status.tiers().stream()
+          .filter(each -> each.tier().name().equals(name))
+          .flatMap(each -> each.warnings().stream())
+          .forEach(each -> options.say("warning: " + Printable.of(each)));
+      warnIfUnconfirmed(status, options);
+    } catch (ChunkInspector.Failed failed) {
+      throw explain(failed);
+    }
     return ExitCode.OK.number();
+  }
+
+  private static void warnIfUnconfirmed(MasterReply.Tiers status, OutputOptions options) {
+    if (status.hasPausedBuckets()) {
+      options.say(
+          "warning: the masters were restored, so nothing is uploaded to or deleted from a bucket"
+              + " until you run `oncefs metadata confirm`");
+    }
   }
 
   private static Tier inBucket(
@@ -124,7 +146,9 @@ public final class TierCommand {
             "toDelete",
             "error");
     try (ChunkInspector masters = cluster.inspector()) {
-      for (TierStatus each : masters.tiers().tiers()) {
+      MasterReply.Tiers status = masters.tiers();
+      warnIfUnconfirmed(status, options);
+      for (TierStatus each : status.tiers()) {
         Tier tier = each.tier();
         grid.row(
             tier.name(),
@@ -162,7 +186,8 @@ public final class TierCommand {
     return ExitCode.OK.number();
   }
 
-  private static void change(
+  /** Sends a change, and explains its failure. */
+  public static void change(
       ClusterOptions cluster, Function<RequestId, MasterRequest.Change> change)
       throws CommandFailure, InterruptedException {
     try (ChunkInspector masters = cluster.inspector()) {

@@ -34,7 +34,7 @@ public record ClusterHealth(
     if (log.role() == LogStatus.Role.LEADER) {
       problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), capacity, fixes));
       problems.addAll(TransactionProblems.of(master.transactions()));
-      problems.addAll(TierProblems.of(master.tiers().tiers()));
+      problems.addAll(TierProblems.of(master.tiers()));
     } else {
       problems.add(ChunkProblems.notLeading(RaftStatus.leader(log, master)));
     }

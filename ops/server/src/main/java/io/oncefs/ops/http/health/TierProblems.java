@@ -1,6 +1,8 @@
 package io.oncefs.ops.http.health;
 
+import io.oncefs.common.Printable;
 import io.oncefs.ops.text.Counted;
+import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.TierStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,9 +13,9 @@ import java.util.List;
 final class TierProblems {
   private TierProblems() {}
 
-  static List<Problem> of(List<TierStatus> tiers) {
-    List<Problem> problems = new ArrayList<>();
-    for (TierStatus each : tiers) {
+  static List<Problem> of(MasterReply.Tiers status) {
+    List<Problem> problems = new ArrayList<>(ofRestore(status));
+    for (TierStatus each : status.tiers()) {
       boolean coded = each.tier().isCode();
       String tier =
           coded
@@ -41,12 +43,57 @@ final class TierProblems {
                 tier
                     + " has "
                     + Counted.of(
-                        each.damaged(), coded ? "unreadable stripe" : "damaged or missing object"),
+                        each.damaged(), coded ? "unreadable stripe" : "damaged or missing object")
+                    + (each.damage().isEmpty() ? "" : "; for example, " + each.damage()),
                 (coded
                         ? "restart the chunkservers that held their fragments"
                         : "restore the objects in the bucket")
                     + ", or delete their files; to find them: oncefs fsck /"));
       }
+      if (!each.refusedDeletion().isEmpty()) {
+        problems.add(
+            new Problem(
+                "TIER_KEEPS_OBJECTS",
+                1,
+                Problem.DEGRADED,
+                tier
+                    + " cannot delete some of its unused objects; for example, "
+                    + each.refusedDeletion(),
+                "remove the objects' locks, or permit the credentials to delete; the deletions are"
+                    + " retried"));
+      }
+    }
+    return problems;
+  }
+
+  private static List<Problem> ofRestore(MasterReply.Tiers status) {
+    List<Problem> problems = new ArrayList<>();
+    if (status.hasPausedBuckets()) {
+      problems.add(
+          new Problem(
+              "RESTORE_UNCONFIRMED",
+              1,
+              Problem.DEGRADED,
+              "the masters were restored, so nothing is uploaded to or deleted from a bucket",
+              "if this cluster replaces the original: oncefs metadata confirm --yes"));
+    }
+    for (String each : status.awaitedTiers()) {
+      problems.add(
+          new Problem(
+              "TIER_UNDEFINED",
+              1,
+              Problem.UNHEALTHY,
+              "the end of a restored file is on no chunkserver, and may be in "
+                  + (each.isEmpty()
+                      ? "a tier that the backup lacks, because a chunkserver cannot list its tier"
+                          + " credentials"
+                      : "the tier " + Printable.of(each) + ", which the backup lacks")
+                  + "; the file cannot be read or written meanwhile",
+              each.isEmpty()
+                  ? "upgrade the chunkservers, and check that they can read their tier-credentials"
+                      + " files"
+                  : "define the tier again with oncefs tier set, or, if it was never used, remove"
+                      + " its section from every chunkserver's tier-credentials file"));
     }
     return problems;
   }

@@ -38,6 +38,7 @@ public final class SimBucket implements BucketClient {
   private final NavigableMap<String, byte[]> objects = new TreeMap<>();
   private Set<BucketFault> faults = Set.of();
   private double probability;
+  private List<String> credentials = List.of();
   private int late;
   private boolean readBadly;
 
@@ -166,6 +167,16 @@ public final class SimBucket implements BucketClient {
   @Override
   public void delete(Tier tier, String key) throws IOException {
     change(() -> objects.remove(tier.prefix() + key));
+  }
+
+  @Override
+  public List<String> inspect(Tier tier) {
+    return List.of();
+  }
+
+  @Override
+  public List<String> tiersWithCredentials() {
+    return credentials;
   }
 
   @Override

@@ -1,0 +1,122 @@
+package io.oncefs.master.leader.tier;
+
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.TierRow;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.Tier;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Tries the bucket of a tier before the tier is defined or changed. */
+final class TierProbe {
+  private final TierContext context;
+  private final Tier tier;
+  private final Consumer<@Nullable Failed> answer;
+
+  /**
+   * @param answer receives the first failure, or null if there is none
+   */
+  TierProbe(TierContext context, Tier tier, Consumer<@Nullable Failed> answer) {
+    this.context = context;
+    this.tier = tier;
+    this.answer = answer;
+  }
+
+  /** Has every live chunkserver try the bucket. They only list it if they may not change it. */
+  void start() {
+    List<ServerRow> live = context.liveServers();
+    if (live.isEmpty()) {
+      answer.accept(
+          new Failed(Failed.Code.UNAVAILABLE, "no chunkserver is live to try the bucket"));
+    }
+    ChunkRequest request =
+        context.mayChangeBuckets()
+            ? new ChunkRequest.ProbeTier(tier)
+            : new ChunkRequest.ListImages(tier, "", 1);
+    Set<ServerRow> awaited = new HashSet<>(live);
+    for (ServerRow server : live) {
+      context.call(
+          server,
+          request,
+          reply -> {
+            if (!awaited.remove(server)) {
+              return;
+            }
+            if (reply instanceof ChunkReply.Refused refused) {
+              awaited.clear();
+              answer.accept(failure(server, refused));
+            } else if (awaited.isEmpty()) {
+              requireImages(server);
+            }
+          });
+    }
+  }
+
+  private Failed failure(ServerRow server, ChunkReply.Refused refused) {
+    return new Failed(
+        refused.detail() == ChunkRequest.TierTask.BUCKET_FAILED
+            ? Failed.Code.INVALID
+            : Failed.Code.UNAVAILABLE,
+        "chunkserver " + server.address() + " cannot use " + tier.url() + ": " + refused.message());
+  }
+
+  /** A tier that holds chunks may get another endpoint only if that leads to the same objects. */
+  private void requireImages(ServerRow server) {
+    TierRow current = context.read(rows -> new TierIndex(rows).tier(tier.name()));
+    boolean moved =
+        current != null
+            && current.images() > 0
+            && !current.tier().endpoint().equals(tier.endpoint());
+    ImageId sample = moved ? context.read(rows -> new TierIndex(rows).anyImage(tier.name())) : null;
+    if (sample == null) {
+      inspect(server);
+      return;
+    }
+    context.call(
+        server,
+        TierSweep.listingAt(tier, sample),
+        reply -> {
+          if (!(reply instanceof ChunkReply.Images page)) {
+            answer.accept(new Failed(Failed.Code.UNAVAILABLE, "the bucket could not be listed"));
+          } else if (page.images().stream().anyMatch(each -> each.id().equals(sample))) {
+            inspect(server);
+          } else {
+            answer.accept(
+                new Failed(
+                    Failed.Code.INVALID,
+                    "tier "
+                        + tier.name()
+                        + " has objects that this endpoint lacks, such as "
+                        + sample.name()
+                        + "; to move them, define another tier and change the policies"));
+          }
+        });
+  }
+
+  /** No setting fails the probe, because the administrator may have chosen it. */
+  private void inspect(ServerRow server) {
+    context.call(
+        server,
+        new ChunkRequest.InspectBucket(tier),
+        reply -> {
+          context
+              .health(tier.name())
+              .recordWarnings(
+                  reply instanceof ChunkReply.Texts warnings
+                      ? warnings.texts()
+                      : List.of(
+                          "chunkserver "
+                              + server.address()
+                              + " could not check the bucket's versioning, object lock and"
+                              + " lifecycle rules"));
+          answer.accept(null);
+        });
+  }
+}

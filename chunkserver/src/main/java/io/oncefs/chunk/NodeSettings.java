@@ -48,6 +48,11 @@ public record NodeSettings(
         TierSettings.DEFAULT);
   }
 
+  public NodeSettings withRack(String changed) {
+    return new NodeSettings(
+        masters, address, httpAddress, changed, heartbeatNanos, engine, core, copies, scrub, tiers);
+  }
+
   public NodeSettings withCore(CoreSettings changed) {
     return new NodeSettings(
         masters, address, httpAddress, rack, heartbeatNanos, engine, changed, copies, scrub, tiers);

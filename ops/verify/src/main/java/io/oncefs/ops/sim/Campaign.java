@@ -2,6 +2,7 @@ package io.oncefs.ops.sim;
 
 import io.oncefs.ops.sim.cluster.Fault;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.runtime.real.Threads;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -170,19 +171,21 @@ public final class Campaign {
    * SHARED have none.
    */
   public Set<CoverageProbe> unreached(@Nullable Workload workload) {
+    Set<Feature> features =
+        workload == null
+            ? Set.of(Feature.APPENDS)
+            : switch (workload) {
+              case EDITS -> Set.of(Feature.EDITS);
+              case BANK -> Set.of(Feature.BANK);
+              case TIERS -> Set.of(Feature.TIERS);
+              case CODES -> Set.of(Feature.CODES);
+              case FEED -> Set.of(Feature.FEEDS);
+              case EDITS_MIRROR -> Set.of(Feature.MIRROR);
+              case SWARM -> EnumSet.complementOf(EnumSet.of(Feature.APPENDS));
+              default -> Set.of();
+            };
     Set<CoverageProbe> unreached = EnumSet.allOf(CoverageProbe.class);
-    unreached.removeIf(
-        each ->
-            probeHits.containsKey(each)
-                || workload == Workload.UPGRADE
-                || each.needsEdits() != (workload == Workload.EDITS)
-                || each.needsTiers() != (workload == Workload.TIERS)
-                || each.needsCodes() != (workload == Workload.CODES)
-                || each.needsFeed() != (workload == Workload.FEED)
-                || each.needsMirror() != (workload == Workload.EDITS_MIRROR)
-                || workload == Workload.BANK_MIRROR
-                || workload == Workload.SHARED
-                || each.needsBank() != (workload == Workload.BANK));
+    unreached.removeIf(each -> probeHits.containsKey(each) || !features.contains(each.feature()));
     return unreached;
   }
 }

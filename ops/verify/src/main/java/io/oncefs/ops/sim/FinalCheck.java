@@ -4,7 +4,6 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.history.Anomaly;
 import io.oncefs.ops.history.HistoryChecker;
-import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.protocol.ChunkInfo;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a simulation: lets the cluster settle, then checks the files against everything that clients
@@ -28,7 +26,7 @@ final class FinalCheck {
   private final List<Simulation.Target> targets;
   private final List<SimScratch> scratches;
   private final List<SimTailer.Piece> tailed;
-  private final @Nullable ActorWorkload actors;
+  private final Applications applications;
   private final SimClient client;
   private long nextCheckNanos;
 
@@ -37,29 +35,29 @@ final class FinalCheck {
       List<Simulation.Target> targets,
       List<SimScratch> scratches,
       List<SimTailer.Piece> tailed,
-      @Nullable ActorWorkload actors) {
+      Applications applications) {
     this.run = run;
     this.cluster = run.cluster();
     this.targets = targets;
     this.scratches = scratches;
     this.tailed = tailed;
-    this.actors = actors;
+    this.applications = applications;
     this.client = cluster.addClient(() -> {});
   }
 
   void run() {
     client.start();
-    if (actors != null) {
+    if (!applications.isEmpty()) {
       // Seal the tails now, or an idle seal could coincide with the comparison of their replicas.
-      targets.forEach(each -> actors.seal(client, each.path()));
-      actors.settle(client);
+      targets.forEach(each -> applications.seal(client, each.path()));
+      applications.settle(client);
       awaitQuiescence();
-      actors.check(client);
-      if (actors.disturb(client)) {
+      applications.check(client);
+      if (applications.restore(client)) {
         awaitQuiescence();
-        actors.check(client);
+        applications.check(client);
       }
-      actors.deleteAll(client);
+      applications.deleteAll(client);
     }
     awaitQuiescence();
     run.checkMasters();

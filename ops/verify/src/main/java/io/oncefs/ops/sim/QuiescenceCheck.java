@@ -18,6 +18,7 @@ import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.tier.TierCheck;
+import io.oncefs.protocol.Fragment;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -54,7 +55,7 @@ final class QuiescenceCheck {
           new TransactionIndex(view::rows).undecided(0).transactions().size(),
           "undecided transactions");
       pending.addAll(misreplicated(view::rows, cluster));
-      pending.addAll(TierCheck.pending(view::rows, cluster.bucket));
+      pending.addAll(TierCheck.pending(view::rows, cluster));
       for (SimServer each : cluster.servers) {
         if (!each.isUp()) {
           pending.add(each + " is down");
@@ -102,14 +103,13 @@ final class QuiescenceCheck {
 
   /** Lists the replicas on a server that the masters do not know. */
   private static List<String> orphans(RowSource rows, SimServer server) {
-    ChunkIndex index = new ChunkIndex(rows);
     List<String> orphans = new ArrayList<>();
     try {
       server
           .store()
           .forEachReplica(
               replica -> {
-                if (replica.description() != null && !isWanted(index, server, replica)) {
+                if (replica.description() != null && !isWanted(rows, server, replica)) {
                   orphans.add(replica.chunk() + " on " + server + " is orphaned: " + replica);
                 }
               });
@@ -119,10 +119,22 @@ final class QuiescenceCheck {
     return orphans;
   }
 
-  private static boolean isWanted(ChunkIndex index, SimServer server, StoredReplica replica) {
+  private static boolean isWanted(RowSource rows, SimServer server, StoredReplica replica) {
+    ChunkIndex index = new ChunkIndex(rows);
     ChunkId chunk = replica.chunk();
     ChunkRow row = index.row(chunk);
-    // Restored masters keep the replicas that they cannot account for.
-    return (row != null && row.isReplica(server.id())) || index.isRestored(chunk);
+    if (row != null) {
+      // Restored masters keep the replicas that they cannot account for.
+      return row.isReplica(server.id()) || index.isRestored(chunk);
+    }
+    // They also keep unknown chunks until those are discarded, and stripes that may still be
+    // needed.
+    Fragment fragment = Fragment.of(Objects.requireNonNull(replica.description()));
+    ChunkId coded = fragment == null ? null : fragment.image().chunk();
+    return index.isRestored(chunk)
+        && (!index.isDiscarded(chunk)
+            || (coded != null
+                && index.row(coded) != null
+                && !new TierIndex(rows).hasImageSinceRestore(coded)));
   }
 }

@@ -20,6 +20,9 @@ final class SimFollower {
   private long incarnation;
   private long position;
 
+  /** When the current tailer began, which reads ahead from then on. */
+  private long beganNanos;
+
   SimFollower(Simulation run, SimClient client, Simulation.Target target) {
     this.run = run;
     this.client = client;
@@ -37,6 +40,7 @@ final class SimFollower {
   }
 
   private void begin(long myIncarnation) {
+    beganNanos = run.cluster().scheduler.nowNanos();
     CompletableFuture<Void> unused =
         client
             .session()
@@ -74,7 +78,7 @@ final class SimFollower {
       }
       readNext(file, myIncarnation);
     } else {
-      run.readFailed(OperationFailed.failureOf(failed));
+      run.readFailed(OperationFailed.failureOf(failed), beganNanos);
       run.cluster()
           .scheduler
           .after(run.workload().readGapNanos(), () -> readNextIfCurrent(file, myIncarnation));

@@ -70,7 +70,7 @@ public final class SimReader {
                                 bytes.length,
                                 Slice.of(bytes).crc32c()));
                   } else if (failed != null) {
-                    run.guarded(() -> run.readFailed(OperationFailed.failureOf(failed)));
+                    run.guarded(() -> run.readFailed(OperationFailed.failureOf(failed), invoked));
                   }
                   return null;
                 });

@@ -5,19 +5,13 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.sim.actor.ActorWorkload;
-import io.oncefs.ops.sim.bank.BankWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
-import io.oncefs.ops.sim.edit.EditWorkload;
-import io.oncefs.ops.sim.edit.FeedWorkload;
+import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.ops.sim.mirror.MirrorSite;
 import io.oncefs.ops.sim.nemesis.Nemesis;
-import io.oncefs.ops.sim.shared.SharedWriterWorkload;
-import io.oncefs.ops.sim.tier.CodeWorkload;
-import io.oncefs.ops.sim.tier.TierWorkload;
-import io.oncefs.ops.sim.upgrade.UpgradeWorkload;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -25,7 +19,6 @@ import io.oncefs.runtime.FaultHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -48,6 +41,7 @@ public final class Simulation implements ActorWorkload.Run {
   private static final long EXPIRY_NANOS = 12 * SECOND;
 
   private static final int CHUNK_BYTES = 64 << 10;
+  private static final int MIRROR_SERVERS = 4;
 
   /** More events than this without time advancing indicate a busy loop. */
   private static final int EVENTS_AT_ONE_INSTANT_MAX = 100_000;
@@ -62,10 +56,12 @@ public final class Simulation implements ActorWorkload.Run {
   private final List<SimWriter> writers = new ArrayList<>();
   private final List<SimScratch> scratches = new ArrayList<>();
   private final List<SimTailer.Piece> tailed = new ArrayList<>();
+  private final Scenario scenario;
   private final SimCluster cluster;
+  private final Applications applications;
   private final Nemesis nemesis;
   private final FaultHandler faults;
-  private @Nullable ActorWorkload actors;
+
   private @Nullable MirrorSite mirror;
   private int operationsLeft;
   private int writerNumbers = 1_000;
@@ -79,58 +75,53 @@ public final class Simulation implements ActorWorkload.Run {
   public Simulation(long seed, SimulationPlan plan) {
     this.seed = seed;
     this.plan = plan;
-    this.operationsLeft = plan.operations();
+    this.scenario = Scenario.of(seed, plan);
+    this.operationsLeft = scenario.has(Feature.APPENDS) ? scenario.appendCount() : 0;
     this.faults = this::recordFailure;
     this.cluster =
-        new SimCluster(seed, SimulationPlan.MASTERS, plan.servers(seed), plan.allFaults(), faults);
-    this.nemesis = new Nemesis(cluster, plan.allFaults(), plan.faultGapNanos(seed));
+        new SimCluster(seed, SimulationPlan.MASTERS, scenario.servers(), scenario.faults(), faults);
+    cluster.racks = scenario.racks();
+    this.nemesis = new Nemesis(cluster, scenario.faults(), scenario.faultGapNanos());
+    this.applications = new Applications(scenario, plan.operations(), cluster, this);
   }
 
   /** Runs the simulation to its end. */
   public SimulationResult run() {
     try {
-      if (plan.workload() == Workload.UPGRADE) {
-        actors = new UpgradeWorkload(cluster, this, plan.operations(), plan.faults().faults());
-      }
       cluster.start();
       setUp();
       nemesis.begin();
       if (mirror != null) {
         mirror.begin();
       }
-      stepWhile(
-          () -> operationsLeft > 0 || (actors != null && !actors.isOver()),
-          WAIT_NANOS_MAX * 4,
-          "the appends to be submitted");
-      stepFor(actors == null ? 0 : actors.furtherFaultNanos(), "further faults");
+      stepWhile(() -> !hasEnded(), WAIT_NANOS_MAX * 4, "the appends to be submitted");
+      stepFor(applications.furtherFaultNanos(), "further faults");
       long faultsEnd = Math.max(nemesis.stop(), cluster.scheduler.nowNanos());
       faultsEnd = mirror == null ? faultsEnd : Math.max(faultsEnd, mirror.nemesis.stop());
-      long settled = faultsEnd + (actors == null ? SimulationPlan.SETTLE_NANOS : 0);
+      long settled = faultsEnd + (applications.isEmpty() ? SimulationPlan.SETTLE_NANOS : 0);
       stepWhile(
           () -> cluster.scheduler.nowNanos() < settled, WAIT_NANOS_MAX, "the cluster to settle");
       restoreAdminState(cluster, nemesis);
       if (mirror != null) {
         restoreAdminState(mirror.target, mirror.nemesis);
       }
-      if (actors == null) {
+      if (applications.isEmpty()) {
         // The first round opens a tail, because writers age only while a chunk has a primary.
         appendAgain();
         stepFor(WRITER_EXPIRY_NANOS, "writers to expire");
         appendAgain();
       } else {
-        stepWhile(actors::isBusy, WAIT_NANOS_MAX, "the last operations to end");
-        stepFor(actors instanceof EditWorkload ? EXPIRY_NANOS : 0, "retention");
+        stepWhile(applications::isBusy, WAIT_NANOS_MAX, "the last operations to end");
+        stepFor(scenario.has(Feature.RETENTION) ? EXPIRY_NANOS : 0, "retention");
       }
-      if (anomalies.isEmpty() && actors instanceof UpgradeWorkload upgrade) {
-        SimClient operator = cluster.addClient(() -> {});
-        operator.start();
-        upgrade.finish(operator);
+      if (anomalies.isEmpty()) {
+        applications.finishUpgrade();
       }
       if (anomalies.isEmpty() && mirror != null) {
         mirror.finish();
       }
       if (anomalies.isEmpty()) {
-        new FinalCheck(this, targets, scratches, tailed, actors).run();
+        new FinalCheck(this, targets, scratches, tailed, applications).run();
       }
     } catch (RuntimeException | Error failed) {
       recordFailure("the run ended", failed);
@@ -194,7 +185,7 @@ public final class Simulation implements ActorWorkload.Run {
   private void setUp() {
     SimClient first = cluster.addClient(() -> {});
     first.start();
-    for (int i = 0; i < plan.workload().files; i++) {
+    for (int i = 0; i < workload().files; i++) {
       String path = "/file-" + i;
       MasterReply.Status created =
           await(
@@ -208,62 +199,41 @@ public final class Simulation implements ActorWorkload.Run {
               path + " to be created");
       targets.add(new Target(path, created.status().file()));
     }
-    if (plan.workload() == Workload.EDITS) {
-      actors = new EditWorkload(cluster, this, plan.operations());
-    } else if (plan.workload() == Workload.TIERS) {
-      actors = new TierWorkload(cluster, this, plan.operations());
-    } else if (plan.workload() == Workload.CODES) {
-      actors = new CodeWorkload(cluster, this, plan.operations());
-    } else if (plan.workload() == Workload.FEED || plan.workload() == Workload.EDITS_MIRROR) {
-      actors = new FeedWorkload(cluster, this, plan.operations());
-    } else if (plan.workload() == Workload.SHARED) {
-      actors = new SharedWriterWorkload(cluster, this, plan.operations());
-    } else if (plan.workload().isBank()) {
-      actors = new BankWorkload(cluster, this, plan.operations());
+    applications.setUp(first);
+    if (scenario.has(Feature.MIRROR)) {
+      startMirror();
     }
-    if (actors != null) {
-      actors.setUp(first);
-    }
-    if (plan.workload().isMirrored()) {
-      SimCluster second =
-          new SimCluster(
-              cluster.scheduler,
-              2,
-              SimulationPlan.MASTERS,
-              plan.servers(seed),
-              plan.allFaults(),
-              faults);
-      Nemesis secondNemesis = new Nemesis(second, plan.allFaults(), plan.faultGapNanos(seed));
-      mirror =
-          new MirrorSite(
-              cluster,
-              plan.workload().isBank() ? "/bank" : "/",
-              second,
-              secondNemesis,
-              this,
-              faults);
-      mirror.start();
-    }
-
-    if (plan.workload().files == 0) {
-      // Such a workload has its own writers and readers.
-
-      operationsLeft = 0;
-      IntStream.range(0, plan.workload().clients).forEach(this::addActorsOnly);
+    if (!scenario.has(Feature.APPENDS)) {
+      IntStream.range(0, workload().clients).forEach(this::addActorsOnly);
       return;
     }
     StaleReadProbe staleReadProbe = StaleReadProbe.create(this, first);
-    List<SimClient> applications = new ArrayList<>();
-    for (int i = 0; i < plan.workload().clients; i++) {
-      applications.add(addApplication(i));
+    List<SimClient> clients = new ArrayList<>();
+    for (int i = 0; i < workload().clients; i++) {
+      clients.add(addApplication(i));
     }
-    staleReadProbe.schedule(applications);
+    staleReadProbe.schedule(clients);
+  }
+
+  private void startMirror() {
+    SimCluster second =
+        new SimCluster(
+            cluster.scheduler,
+            2,
+            SimulationPlan.MASTERS,
+            MIRROR_SERVERS,
+            scenario.faults(),
+            faults);
+    Nemesis secondNemesis = new Nemesis(second, scenario.faults(), scenario.faultGapNanos());
+    String root = plan.workload() == Workload.BANK_MIRROR ? "/bank" : "/";
+    mirror = new MirrorSite(cluster, root, second, secondNemesis, this, faults);
+    mirror.start();
   }
 
   private void addActorsOnly(int index) {
     List<Runnable> starts = new ArrayList<>();
     SimClient client = cluster.addClient(() -> starts.forEach(Runnable::run));
-    starts.add(Objects.requireNonNull(actors).addActors(client, index));
+    starts.add(applications.addActors(client, index));
     client.start();
   }
 
@@ -283,7 +253,7 @@ public final class Simulation implements ActorWorkload.Run {
               followers.forEach(SimFollower::clientStarted);
               actorStarts.forEach(Runnable::run);
             });
-    Workload workload = plan.workload();
+    Workload workload = workload();
     for (int i = 0; i < workload.writersPerClient; i++) {
       // Pairs of clients share writer names, so that they fence each other.
       boolean named = i % workload.namedEvery == 0;
@@ -295,9 +265,7 @@ public final class Simulation implements ActorWorkload.Run {
     tailers.add(new SimTailer(this, client, targets.get(index % targets.size())));
     followers.add(new SimFollower(this, client, targets.get(index % targets.size())));
     scratches.add(new SimScratch(this, client, index));
-    if (actors != null) {
-      actorStarts.add(actors.addActors(client, index));
-    }
+    actorStarts.add(applications.addActors(client, index));
     writers.addAll(clientWriters);
     client.start();
     return client;
@@ -345,8 +313,9 @@ public final class Simulation implements ActorWorkload.Run {
     }
   }
 
+  /** Returns the shape of the ordinary appends. */
   Workload workload() {
-    return plan.workload();
+    return scenario.appends();
   }
 
   SimCluster cluster() {
@@ -370,6 +339,18 @@ public final class Simulation implements ActorWorkload.Run {
     return operationsLeft == 0;
   }
 
+  @Override
+  public boolean hasEnded() {
+    return operationsLeft == 0 && !applications.hasAttemptsLeft();
+  }
+
+  @Override
+  public boolean hadFaults() {
+    return !nemesis.injected().isEmpty()
+        || cluster.bucket.hadFaults()
+        || scenario.has(Feature.UPGRADE);
+  }
+
   int freshWriterNumber() {
     return writerNumbers++;
   }
@@ -378,9 +359,12 @@ public final class Simulation implements ActorWorkload.Run {
     tailed.add(piece);
   }
 
-  void readFailed(Failure failure) {
+  /** Checks the failure of a read that began at this time. */
+  void readFailed(Failure failure, long sinceNanos) {
     failedReads++;
-    if (failure.kind() == Failure.Kind.CORRUPT && !cluster.bucket.hasReadBadly()) {
+    if (failure.kind() == Failure.Kind.CORRUPT
+        ? !cluster.bucket.hasReadBadlySince(sinceNanos)
+        : failure.isTransient() && !hadFaults()) {
       anomaly("a read failed: " + failure);
     }
   }

@@ -1,21 +1,19 @@
 package io.oncefs.ops.sim;
 
-import io.oncefs.ops.sim.cluster.Fault;
 import io.oncefs.ops.sim.nemesis.FaultMix;
-import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of a run, apart from its seed.
  *
- * @param operations the total number of appends
+ * @param faults null only for the swarm, which then draws its own
+ * @param operations the number of appends, and of the operations of each other feature
  */
-public record SimulationPlan(Workload workload, FaultMix faults, int operations) {
+public record SimulationPlan(Workload workload, @Nullable FaultMix faults, int operations) {
   private static final long SECOND = 1_000_000_000L;
+
   static final int MASTERS = 3;
 
   /** The time without faults before the final checks. */
@@ -36,44 +34,17 @@ public record SimulationPlan(Workload workload, FaultMix faults, int operations)
     int combination = (int) Math.floorMod(seed, (long) workloads.length * mixes.length);
     return new SimulationPlan(
         workload == null ? workloads[combination / mixes.length] : workload,
-        faults == null ? mixes[combination % mixes.length] : faults,
+        faults == null && workload != Workload.SWARM ? mixes[combination % mixes.length] : faults,
         operations);
-  }
-
-  /**
-   * Returns the number of chunkservers at the start. With codes, every seventh seed has enough for
-   * 6+3.
-   */
-  int servers(long seed) {
-    return workload != Workload.CODES
-        ? 4
-        : Math.floorMod(seed, 7L) == 0 ? 9 : 5 + (int) Math.floorMod(seed / 12, 2L);
-  }
-
-  /** Returns the faults of the mix, and those that the workload adds. */
-  Set<Fault> allFaults() {
-    Set<Fault> all = EnumSet.noneOf(Fault.class);
-    all.addAll(faults.faults());
-    if (workload == Workload.CODES) {
-      all.addAll(
-          List.of(
-              Fault.DAMAGE_FRAGMENT, Fault.NEW_SERVER, Fault.ASSIGN_DUTY, Fault.SWITCH_BALANCING));
-    }
-    return all;
-  }
-
-  /** Returns the mean time between faults. Every thirteenth seed has much more frequent faults. */
-  long faultGapNanos(long seed) {
-    return workload.faultGapNanos(allFaults().size(), Math.floorMod(seed, 13L) == 5);
   }
 
   /** Returns the command line options that select this plan. */
   String options() {
-    return "--workload "
-        + workload.name().toLowerCase(Locale.ROOT)
-        + " --faults "
-        + faults.name().toLowerCase(Locale.ROOT)
-        + " --operations "
-        + operations;
+    return ("--workload "
+            + workload
+            + (faults == null ? "" : " --faults " + faults)
+            + " --operations "
+            + operations)
+        .toLowerCase(Locale.ROOT);
   }
 }

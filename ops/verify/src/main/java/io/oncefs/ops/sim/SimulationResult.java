@@ -34,6 +34,8 @@ public record SimulationResult(
         + seed
         + ": "
         + String.join("\n", anomalies)
+        + "\nit ran "
+        + Scenario.of(seed, plan).describe()
         + "\nrun it again: oncefs sim --seed "
         + seed
         + " "

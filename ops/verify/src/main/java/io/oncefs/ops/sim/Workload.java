@@ -2,6 +2,9 @@ package io.oncefs.ops.sim;
 
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Feature;
+import java.util.EnumSet;
+import java.util.Set;
 
 /** The named workloads of the simulator. */
 public enum Workload {
@@ -103,7 +106,9 @@ public enum Workload {
    * Several clients append under the same writer names, as gateways do. It runs only when it is
    * named.
    */
-  SHARED(0, 3, 0, 2, 500, 2, 50, 150);
+  SHARED(0, 3, 0, 2, 500, 2, 50, 150),
+  /** Each seed draws its own features, faults and cluster. It runs only when it is named. */
+  SWARM(0, 2, 0, 2, 500, 2, 50, 150);
 
   final int files;
   final int clients;
@@ -202,13 +207,36 @@ public enum Workload {
     return Math.max(200, pauseMillisMax) * 1_000_000L;
   }
 
-  /** Whether a second cluster mirrors its files. */
-  boolean isMirrored() {
-    return this == BANK_MIRROR || this == EDITS_MIRROR;
+  /** Returns its features, or all that it can draw. */
+  Set<Feature> features() {
+    return switch (this) {
+      case MIXED,
+          TAKEOVERS,
+          LARGE_RECORDS,
+          SMALL_RECORDS,
+          CONDITIONS,
+          SPARSE,
+          PIPELINED,
+          ALONE,
+          IMPATIENT,
+          DELETIONS ->
+          EnumSet.of(Feature.APPENDS);
+      case EDITS -> editing();
+      case BANK -> EnumSet.of(Feature.BANK);
+      case UPGRADE -> EnumSet.of(Feature.APPENDS, Feature.UPGRADE);
+      case TIERS -> editing(Feature.TIERS, Feature.RESTORE);
+      case CODES -> editing(Feature.CODES, Feature.RESTORE);
+      case FEED -> editing(Feature.FEEDS);
+      case BANK_MIRROR -> EnumSet.of(Feature.BANK, Feature.MIRROR);
+      case EDITS_MIRROR -> editing(Feature.FEEDS, Feature.MIRROR);
+      case SHARED -> EnumSet.of(Feature.SHARED_WRITERS);
+      case SWARM -> EnumSet.allOf(Feature.class);
+    };
   }
 
-  /** Whether its actors are those of the bank. */
-  boolean isBank() {
-    return this == BANK || this == BANK_MIRROR;
+  private static Set<Feature> editing(Feature... further) {
+    Set<Feature> features = EnumSet.of(Feature.APPENDS, further);
+    features.addAll(Feature.EDITING);
+    return features;
   }
 }

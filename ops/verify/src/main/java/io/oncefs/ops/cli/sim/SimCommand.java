@@ -17,6 +17,7 @@ import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +31,16 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Runs deterministic simulations of a whole cluster. Each run uses one seed and one thread"
-            + " for 3 masters, 4 chunkservers, writers and readers. It injects faults and checks"
-            + " every invariant of the append protocol after each step. The summary shows how often"
-            + " each rare branch of the protocol was reached. Exits with 0 only if all runs passed."
-            + " With 1,000 or more seeds over all workloads and faults, every rare branch must also"
-            + " be reached.",
-    footer = {"oncefs sim --seeds 100", "oncefs sim --seed 42 --log"})
+            + " for 3 masters, 4 or more chunkservers, writers and readers. It injects faults and"
+            + " checks every invariant of the append protocol after each step. The summary shows"
+            + " how often each rare branch of the protocol was reached. Exits with 0 only if all"
+            + " runs passed. With 1,000 or more seeds over all workloads and faults, every rare"
+            + " branch must also be reached.",
+    footer = {
+      "oncefs sim --seeds 100",
+      "oncefs sim --workload swarm --seeds 100",
+      "oncefs sim --seed 42 --log"
+    })
 public final class SimCommand implements Callable<Integer> {
   private static final long SECOND = 1_000_000_000L;
   private static final long PROGRESS_NANOS = 15 * SECOND;
@@ -43,19 +48,25 @@ public final class SimCommand implements Callable<Integer> {
   /** The number of rarest branches that the summary names. */
   private static final int RAREST = 8;
 
+  private static final int OPERATIONS = 1_000;
+  private static final int SWARM_OPERATIONS = 30;
+
   @Mixin private OutputOptions options = new OutputOptions();
 
   @Option(
       names = "--workload",
       paramLabel = "NAME",
       description =
-          "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, up to DELETIONS.")
+          "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, up to DELETIONS. With"
+              + " SWARM, each seed combines its own features.")
   private @Nullable Workload workload;
 
   @Option(
       names = "--faults",
       paramLabel = "NAME",
-      description = "The faults: ${COMPLETION-CANDIDATES}. Default: each in turn.")
+      description =
+          "The faults: ${COMPLETION-CANDIDATES}. Default: each in turn, or with SWARM a random"
+              + " set.")
   private @Nullable FaultMix faults;
 
   @Option(
@@ -75,9 +86,13 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--operations",
       paramLabel = "N",
-      defaultValue = "1000",
-      description = "Appends in each run. Default: ${DEFAULT-VALUE}.")
-  private int operations;
+      description =
+          "Appends, and operations of each other kind, in each run. Default: "
+              + OPERATIONS
+              + ", and "
+              + SWARM_OPERATIONS
+              + " for SWARM.")
+  private @Nullable Integer givenOperations;
 
   @Option(
       names = "--twice",
@@ -114,7 +129,7 @@ public final class SimCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException, CommandFailure {
     RangeCheck.check("--seeds", seeds, 1, Long.MAX_VALUE);
-    RangeCheck.check("--operations", operations, 1, Integer.MAX_VALUE);
+    RangeCheck.check("--operations", operations(), 1, Integer.MAX_VALUE);
     RangeCheck.check("--failures", failures, 1, Long.MAX_VALUE);
     RangeCheck.check("--threads", threads, 1, Integer.MAX_VALUE);
     if (log) {
@@ -127,13 +142,18 @@ public final class SimCommand implements Callable<Integer> {
     lastProgressNanos = start;
     Campaign campaign =
         new Campaign(
-            each -> SimulationPlan.ofSeed(each, workload, faults, operations),
+            each -> SimulationPlan.ofSeed(each, workload, faults, operations()),
             threads,
             failed -> failed.report().lines().forEach(options::say),
             this::progress);
     campaign.run(seed, seeds, twice, failures);
     print(campaign, (clock.nanos() - start) / SECOND);
     return exitCode(campaign).number();
+  }
+
+  private int operations() {
+    return Objects.requireNonNullElse(
+        givenOperations, workload == Workload.SWARM ? SWARM_OPERATIONS : OPERATIONS);
   }
 
   private void progress(Campaign campaign) {
@@ -175,7 +195,10 @@ public final class SimCommand implements Callable<Integer> {
   private void print(Campaign campaign, long seconds) {
     Grid grid =
         Grid.of("what", "count", "meaning")
-            .row("seeds", campaign.seeds(), "runs of " + Counted.of(operations, "append") + " each")
+            .row(
+                "seeds",
+                campaign.seeds(),
+                "runs of " + Counted.of(operations(), "operation") + " each")
             .row("failed", campaign.failures(), "runs that broke an invariant")
             .row("seconds", seconds, "on " + Counted.of(threads, "thread"))
             .row("ms-per-seed", seconds * 1_000 / Math.max(1, campaign.seeds()), null)

@@ -1,10 +1,17 @@
 package io.oncefs.ops.sim.actor;
 
 import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.Outcome;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange.SetModified;
+import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -13,6 +20,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Actors that run beside the ordinary writers and readers, with checks of their own. */
@@ -31,6 +39,12 @@ public abstract class ActorWorkload {
     void guarded(Runnable task);
 
     void anomaly(String what);
+
+    /** Returns whether every workload of the run has attempted all its operations. */
+    boolean hasEnded();
+
+    /** Returns whether any fault has been injected so far. */
+    boolean hadFaults();
   }
 
   public final SimCluster cluster;
@@ -65,11 +79,11 @@ public abstract class ActorWorkload {
   public abstract void check(SimClient client);
 
   /**
-   * Disturbs the checked cluster once more, and returns whether it must settle and be checked
-   * again.
+   * Notes that the checked cluster is being backed up. The returned action runs once the masters
+   * are restored from that backup.
    */
-  public boolean disturb(SimClient client) {
-    return false;
+  public Runnable onBackup() {
+    return () -> {};
   }
 
   /** Deletes all files of the workload, after which none of their chunks may remain. */
@@ -89,9 +103,16 @@ public abstract class ActorWorkload {
     attemptsLeft--;
   }
 
-  /** Returns whether the actors have attempted all operations. */
-  public final boolean isOver() {
-    return attemptsLeft <= 0;
+  public final boolean hasAttemptsLeft() {
+    return attemptsLeft > 0;
+  }
+
+  /**
+   * Returns whether the actors must stop. By default they do once they have attempted all their
+   * operations.
+   */
+  public boolean isOver() {
+    return !hasAttemptsLeft();
   }
 
   /** Returns whether an actor is still in the middle of something. */
@@ -134,6 +155,34 @@ public abstract class ActorWorkload {
           .forEach(each -> bytes.writeBytes(each.toBytes()));
     }
     return bytes.toByteArray();
+  }
+
+  /** Creates a file with one append, and leaves its tail open. */
+  protected final FileId write(SimClient client, String path, byte[] content) {
+    FileOptions options = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
+    FileId file =
+        change(client, id -> new MasterRequest.CreateFile(id, path, options, true, true)).file();
+    AppendSession writer =
+        run.await(client.session().appender(file, SimClient.WRITER_SETTINGS), "a writer");
+    run.await(
+        writer.append(0, Slice.of(content), ChunkRequest.AppendRecord.ANY_LENGTH), "an append");
+    return file;
+  }
+
+  /** Adds a client that acts as an ordinary user, and starts the actors of this index on it. */
+  protected final void addUser(String name, int index) {
+    List<Runnable> starts = new ArrayList<>();
+    SimClient user = cluster.addClient(() -> starts.forEach(Runnable::run));
+    user.actAs(name);
+    starts.add(addActors(user, index));
+    user.start();
+  }
+
+  /** Adds a listener for the entries of the masters' log. An exception in it is an anomaly. */
+  protected final void observe(BiConsumer<Command, Outcome> listener) {
+    cluster.raft.observer =
+        cluster.raft.observer.andThen(
+            (command, outcome) -> run.guarded(() -> listener.accept(command, outcome)));
   }
 
   protected final void delete(SimClient client, String directory) {

@@ -1,4 +1,4 @@
-/** What the workloads that run only when they are named have in common. */
+/** What the workloads of all features but the ordinary appends have in common. */
 @NullMarked
 package io.oncefs.ops.sim.actor;
 

@@ -11,8 +11,10 @@ import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
@@ -36,7 +38,7 @@ public final class BankWorkload extends ActorWorkload {
   static final int ACCOUNTS = 3;
   static final FileOptions OPTIONS = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
 
-  private static final String ROOT = "/bank";
+  static final String ROOT = "/bank";
 
   /** A third file of some transfers, which is truncated, finished and deleted under them. */
   static final String JOURNAL = ROOT + "/journal";
@@ -65,10 +67,13 @@ public final class BankWorkload extends ActorWorkload {
    */
   public BankWorkload(SimCluster cluster, Run run, int transfers) {
     super(cluster, run, transfers);
-    cluster.raft.observer = (command, outcome) -> run.guarded(() -> logged(command, outcome));
+    observe(this::logged);
   }
 
   private void logged(Command command, Outcome outcome) {
+    if (!isOwn(command, outcome)) {
+      return;
+    }
     oracle.logged(command, outcome);
     if (outcome.result() instanceof Result.Transaction step) {
       begun.put(step.status().id(), transfer(step.status()));
@@ -91,6 +96,22 @@ public final class BankWorkload extends ActorWorkload {
     }
   }
 
+  /** Whether an entry may concern the bank. */
+  private boolean isOwn(Command command, Outcome outcome) {
+    if (outcome.result() instanceof Result.Transaction step) {
+      return isTransfer(step.status());
+    }
+    if (!(command instanceof Command.Change logged)) {
+      return true;
+    }
+    if (logged.change() instanceof TransactionChange.CommitTransaction commit) {
+      return begun.containsKey(commit.transaction());
+    }
+    return logged.change() instanceof FileChange change
+        ? change.path().startsWith(ROOT)
+        : logged.change() instanceof MasterRequest.Delete delete && delete.path().startsWith(ROOT);
+  }
+
   private void onRound(Command.CommitRound round, boolean isCommitted) {
     if (!isCommitted) {
       saw(CoverageProbe.ROUND_REFUSED);
@@ -103,6 +124,11 @@ public final class BankWorkload extends ActorWorkload {
       Posting transfer = Objects.requireNonNull(begun.get(each.transaction()));
       require(committed.add(transfer), transfer, "was committed twice");
     }
+  }
+
+  /** Only the bank's transactions have numbers as names. */
+  static boolean isTransfer(TransactionStatus status) {
+    return status.name().matches("[0-9]+");
   }
 
   private static Posting transfer(TransactionStatus status) {
@@ -164,6 +190,7 @@ public final class BankWorkload extends ActorWorkload {
 
   @Override
   public void check(SimClient client) {
+    offsets.clear();
     for (int i = 0; i < ACCOUNTS; i++) {
       int account = i;
       offsets.add(postings(account, read(client, accounts.get(account))));

@@ -31,7 +31,8 @@ final class Coordinator extends BankActor {
       case 4, 5, 6, 7, 8 ->
           then(
               session().ask(new MasterRequest.ListTransactions(0), MasterReply.Transactions.class),
-              page -> decideOne(page.transactions()),
+              page ->
+                  decideOne(page.transactions().stream().filter(BankWorkload::isTransfer).toList()),
               failure -> next());
       default -> next();
     }

@@ -55,6 +55,8 @@ public enum Fault {
   STALE_PRIMARY,
   /** All applications idle, and a secondary replica's server is down for longer than a lease. */
   LULL,
+  /** All servers of a rack are down, often until their chunks are repaired elsewhere. */
+  RACK_OUTAGE,
   /** An operator decommissions a server, starts its maintenance, or returns it to service. */
   ASSIGN_DUTY,
   /** An operator declares a lost disk permanently gone. */

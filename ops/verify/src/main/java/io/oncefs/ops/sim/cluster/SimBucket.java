@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * An object store that all simulated chunkservers share. Each fault hits a call with some
@@ -40,7 +41,9 @@ public final class SimBucket implements BucketClient {
   private double probability;
   private List<String> credentials = List.of();
   private int late;
-  private boolean readBadly;
+  private boolean hadFaults;
+  private long badReadNanos = -1;
+  private Consumer<String> onChange = key -> {};
 
   SimBucket(SimScheduler scheduler) {
     this.scheduler = scheduler;
@@ -62,9 +65,27 @@ public final class SimBucket implements BucketClient {
     return late > 0;
   }
 
-  /** Whether a get has returned wrong bytes, which excuses a read that fails as corrupt. */
-  public boolean hasReadBadly() {
-    return readBadly;
+  /**
+   * Whether a get has returned wrong bytes since this time, which excuses a read that fails as
+   * corrupt.
+   */
+  public boolean hasReadBadlySince(long nanos) {
+    return badReadNanos >= nanos;
+  }
+
+  /** Whether any call has met a fault. */
+  public boolean hadFaults() {
+    return hadFaults;
+  }
+
+  /** Gives every chunkserver credentials for these tiers. */
+  public void setCredentials(List<String> tiers) {
+    credentials = List.copyOf(tiers);
+  }
+
+  /** Sets the listener for the key of each put and delete. */
+  public void onChange(Consumer<String> listener) {
+    onChange = listener;
   }
 
   /** Returns the key of an image. */
@@ -73,7 +94,9 @@ public final class SimBucket implements BucketClient {
   }
 
   private boolean hits(BucketFault fault) {
-    return faults.contains(fault) && scheduler.random().nextDouble() < probability;
+    boolean hit = faults.contains(fault) && scheduler.random().nextDouble() < probability;
+    hadFaults |= hit;
+    return hit;
   }
 
   private void failIf(BucketFault fault) throws IOException {
@@ -104,6 +127,7 @@ public final class SimBucket implements BucketClient {
 
   @Override
   public void put(Tier tier, String key, Content content) throws IOException {
+    onChange.accept(key);
     failIf(BucketFault.FULL);
     byte[] bytes = new byte[(int) content.length()];
     for (int at = 0; at < bytes.length; ) {
@@ -130,7 +154,7 @@ public final class SimBucket implements BucketClient {
     byte[] range =
         Arrays.copyOfRange(object, (int) offset, (int) Math.min(object.length, offset + length));
     if (hits(BucketFault.BAD_READ)) {
-      readBadly = true;
+      badReadNanos = scheduler.nowNanos();
       return scheduler.random().nextInt(4) == 0 ? Slice.EMPTY : Slice.of(withFlippedBit(range));
     }
     return Slice.of(range);
@@ -144,7 +168,7 @@ public final class SimBucket implements BucketClient {
     if (bytes.length() == 0 || !hits(BucketFault.BAD_READ)) {
       return bytes;
     }
-    readBadly = true;
+    badReadNanos = scheduler.nowNanos();
     return Slice.of(withFlippedBit(bytes.toBytes()));
   }
 
@@ -166,6 +190,7 @@ public final class SimBucket implements BucketClient {
 
   @Override
   public void delete(Tier tier, String key) throws IOException {
+    onChange.accept(key);
     change(() -> objects.remove(tier.prefix() + key));
   }
 

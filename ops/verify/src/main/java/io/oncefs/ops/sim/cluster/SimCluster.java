@@ -1,8 +1,10 @@
 package io.oncefs.ops.sim.cluster;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.check.DurabilityOracle;
@@ -16,6 +18,7 @@ import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -47,6 +50,14 @@ public final class SimCluster {
 
   /** No application appends before this time. */
   public long idleUntilNanos;
+
+  /**
+   * The number of racks, to which the servers belong in turn; 0 for none. Set it before the start.
+   */
+  public int racks;
+
+  /** The replicas that a server has verified on request, and found intact. */
+  final Set<ReplicaKey> verified = new HashSet<>();
 
   private final boolean clocksDiffer;
   private final FaultHandler faults;
@@ -119,6 +130,11 @@ public final class SimCluster {
     }
   }
 
+  /** Whether a master has been told that this replica is intact. It may then remove the others. */
+  public boolean wasVerified(StoreId store, ChunkId chunk) {
+    return verified.contains(new ReplicaKey(store, chunk.value()));
+  }
+
   /** Whether any disk has been replaced. */
   public boolean hasLostDisks() {
     return stores > servers.size();
@@ -151,10 +167,11 @@ public final class SimCluster {
    * masters must be stopped.
    *
    * @param floor the lowest id that the restored masters may issue
+   * @param replacesOriginal whether they may change the bucket at once
    */
-  public void restore(int backup, long floor) {
+  public void restore(int backup, long floor, boolean replacesOriginal) {
     raft.truncate(backup);
-    masters.forEach(each -> each.restore(floor));
+    masters.forEach(each -> each.restore(floor, replacesOriginal));
   }
 
   public int clientCount() {

@@ -42,7 +42,7 @@ public final class SimMaster extends SimNode {
   }
 
   /** Rebuilds the tables from the log, and marks them as restored. */
-  void restore(long floor) {
+  void restore(long floor, boolean replacesOriginal) {
     tables = MemoryTables.create();
     checked = AppliedPosition.NOTHING;
     MasterState state = new MasterState(tables);
@@ -56,6 +56,9 @@ public final class SimMaster extends SimNode {
             state.apply(position, entry.command().toBytes());
             if (last) {
               state.skipIdsAfterRestore(floor);
+            }
+            if (last && replacesOriginal) {
+              state.confirmRestore();
             }
           });
     }

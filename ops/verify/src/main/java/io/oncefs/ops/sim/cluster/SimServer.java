@@ -16,11 +16,16 @@ import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.runtime.FaultHandler;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A chunkserver and its disk. */
@@ -55,6 +60,7 @@ public final class SimServer extends SimNode {
 
   private final SimCluster cluster;
   private final FaultHandler faults;
+  private final int number;
   private MemoryDisk disk;
   private StoreId id;
   private final Set<ChunkId> withLostBatches = new HashSet<>();
@@ -66,6 +72,7 @@ public final class SimServer extends SimNode {
     super(cluster.network, "c" + number + ":1", clockRate, faults);
     this.cluster = cluster;
     this.faults = faults;
+    this.number = number;
     this.id = id;
     this.disk = new MemoryDisk(cluster.id, id);
     disk.setCapacity(CAPACITY_BYTES);
@@ -73,6 +80,11 @@ public final class SimServer extends SimNode {
 
   public StoreId id() {
     return id;
+  }
+
+  /** Returns its rack, or an empty string if the cluster has none. */
+  public String rack() {
+    return cluster.racks == 0 ? "" : "rack-" + number % cluster.racks;
   }
 
   public ChunkStore store() {
@@ -192,12 +204,32 @@ public final class SimServer extends SimNode {
             reason -> faults.fatal(address + " was refused", new IllegalStateException(reason)));
     tables = node.tables();
     tableMemoryTaken = 0;
-    started.serve(node);
+    StoreId served = id;
+    started.serve(
+        (ChunkService)
+            (caller, target, request, answer) ->
+                node.handle(
+                    caller,
+                    target,
+                    request,
+                    request instanceof ChunkRequest.Verify
+                        ? notingVerdict(served, request.chunk(), answer)
+                        : answer));
     node.start();
   }
 
+  private Consumer<ChunkReply> notingVerdict(
+      StoreId served, ChunkId chunk, Consumer<ChunkReply> answer) {
+    return reply -> {
+      if (reply instanceof ChunkReply.Done) {
+        cluster.verified.add(new ReplicaKey(served, chunk.value()));
+      }
+      answer.accept(reply);
+    };
+  }
+
   private NodeSettings settings() {
-    NodeSettings defaults = NodeSettings.of(cluster.masterAddresses, address);
+    NodeSettings defaults = NodeSettings.of(cluster.masterAddresses, address).withRack(rack());
     NodeSettings tuned =
         defaults
             .withCore(

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Makes servers look like those of version 0.1.0 to the others. They run today's code, but do not
- * report a feature level and do not recognize later requests.
+ * Makes servers look like those of an earlier release to the others. They run today's code, but
+ * report that release's feature level and do not recognize later requests.
  */
 public final class SimVersions {
   private final Map<String, FeatureLevel> old = new HashMap<>();
@@ -43,7 +43,7 @@ public final class SimVersions {
           it.freeBytes(),
           it.chunks(),
           it.sealedHere(),
-          FeatureLevel.NOT_REPORTED);
+          reported(supportedAt(address)));
     }
     if (request instanceof MasterRequest.RegisterServer it) {
       return new MasterRequest.RegisterServer(
@@ -55,7 +55,7 @@ public final class SimVersions {
           it.httpAddress(),
           it.rack(),
           it.startId(),
-          FeatureLevel.NOT_REPORTED);
+          reported(supportedAt(address)));
     }
     return request;
   }
@@ -67,7 +67,7 @@ public final class SimVersions {
     }
     return (caller, request, answer) -> {
       if (newest.includes(introducedWith(request))) {
-        service.handle(caller, request, reply -> answer.accept(withoutLevel(reply)));
+        service.handle(caller, request, reply -> answer.accept(withLevel(reply, newest)));
       } else {
         answer.accept(
             new Failed(Failed.Code.INVALID, "the request is missing or newer than this process"));
@@ -82,20 +82,27 @@ public final class SimVersions {
     if (request instanceof MasterRequest.WhoAmI) {
       return FeatureLevel.V3;
     }
-    return request instanceof MasterRequest.RaiseFeatureLevel ? FeatureLevel.V4 : FeatureLevel.V1;
+    return request instanceof MasterRequest.RaiseFeatureLevel raise
+        ? raise.level()
+        : FeatureLevel.V1;
   }
 
-  private static MasterReply withoutLevel(MasterReply reply) {
+  /** Version 0.1.0 reports no level. */
+  private static int reported(FeatureLevel newest) {
+    return newest.isAutomatic() ? FeatureLevel.NOT_REPORTED : newest.number();
+  }
+
+  private static MasterReply withLevel(MasterReply reply, FeatureLevel newest) {
     return reply instanceof MasterReply.Identity it
         ? new MasterReply.Identity(
             it.cluster(),
             it.nodeId(),
             it.leader(),
             it.room(),
-            "0.1.0",
+            newest.isAutomatic() ? "0.1.0" : "0.2.0",
             it.term(),
             it.orphanedAt(),
-            FeatureLevel.NOT_REPORTED)
+            reported(newest))
         : reply;
   }
 }

@@ -1,5 +1,9 @@
 package io.oncefs.ops.sim.coverage;
 
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
 /**
  * Names a rare branch of the protocol, because faults that never reach it prove nothing about it.
  * Each is recognized from messages, log entries and stored units, so production code needs no
@@ -106,6 +110,10 @@ public enum CoverageProbe {
   PUT_UNDER_REPLICATED("a small file was published without all its replicas"),
   PUT_TAKEN_FOR_ORPHAN("the chunk of a put was deleted as an orphan before it could be published"),
 
+  // Only runs with users reach the following branches.
+  USER_DENIED("a user's change was denied"),
+  USER_ALLOWED("a user changed a file of somebody else"),
+
   // Only the workload with tiers reaches the following branches.
   IMAGE_BEGIN("an upload began"),
   IMAGE_CANCEL("an upload was abandoned, because its chunk should stay replicated"),
@@ -127,6 +135,13 @@ public enum CoverageProbe {
   FRAGMENT_REBUILT("a fragment was ordered that no running server had"),
   FRAGMENT_EVACUATED("a fragment was ordered off a server that was being decommissioned"),
   FRAGMENT_MOVED("a fragment was ordered off another running server"),
+  // Only runs with racks reach the following branch.
+  STRIPE_SPREAD("a fragment was ordered off a rack whose loss its stripe would not survive"),
+
+  // Only runs with a restore reach the following branches.
+  RESTORE_WITHOUT_TIER("a restored tail waited for a tier that the backup lacked"),
+  RESTORE_DISCARDED("the chunks that only the lost masters knew of were discarded"),
+
   // Only the workload with change feeds reaches the following branches.
   FEED_RESUMED("a watcher resumed from the cursor of an event in the middle of a page"),
   FEED_RESUMED_IN_LISTING("a watcher resumed while directories remained to be listed"),
@@ -155,40 +170,39 @@ public enum CoverageProbe {
   ROUND_CUT_BY_SEAL("a seal cut an undecided batch"),
   ABORT_TOO_LATE("an abort found its transaction committed");
 
+  private static final NavigableMap<CoverageProbe, Feature> FIRST_OF_FEATURE =
+      new TreeMap<>(
+          Map.of(
+              values()[0],
+              Feature.APPENDS,
+              APPEND_TO_FINISHED,
+              Feature.EDITS,
+              USER_DENIED,
+              Feature.USERS,
+              IMAGE_BEGIN,
+              Feature.TIERS,
+              STRIPE_RELEASE,
+              Feature.CODES,
+              STRIPE_SPREAD,
+              Feature.RACKS,
+              RESTORE_WITHOUT_TIER,
+              Feature.RESTORE,
+              FEED_RESUMED,
+              Feature.FEEDS,
+              MIRROR_TAKEN_OVER,
+              Feature.MIRROR,
+              TRANSFER_DUPLICATE,
+              Feature.BANK));
+
   private final String description;
 
   CoverageProbe(String description) {
     this.description = description;
   }
 
-  /** Returns whether only the workload that edits files can reach it. */
-  public boolean needsEdits() {
-    return compareTo(APPEND_TO_FINISHED) >= 0 && compareTo(IMAGE_BEGIN) < 0;
-  }
-
-  /** Returns whether only the workload with tiers can reach it. */
-  public boolean needsTiers() {
-    return compareTo(IMAGE_BEGIN) >= 0 && compareTo(STRIPE_RELEASE) < 0;
-  }
-
-  /** Returns whether only the workload with erasure codes can reach it. */
-  public boolean needsCodes() {
-    return compareTo(STRIPE_RELEASE) >= 0 && compareTo(FEED_RESUMED) < 0;
-  }
-
-  /** Returns whether only the workload with change feeds can reach it. */
-  public boolean needsFeed() {
-    return compareTo(FEED_RESUMED) >= 0 && compareTo(MIRROR_TAKEN_OVER) < 0;
-  }
-
-  /** Returns whether only the workloads with a mirror can reach it. */
-  public boolean needsMirror() {
-    return compareTo(MIRROR_TAKEN_OVER) >= 0 && !needsBank();
-  }
-
-  /** Returns whether only the bank workload can reach it. */
-  public boolean needsBank() {
-    return compareTo(TRANSFER_DUPLICATE) >= 0;
+  /** Returns the feature that is needed to reach it. */
+  public Feature feature() {
+    return FIRST_OF_FEATURE.floorEntry(this).getValue();
   }
 
   /** Returns the description for reports. */

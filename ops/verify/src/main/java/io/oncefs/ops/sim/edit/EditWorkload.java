@@ -11,6 +11,8 @@ import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Feature;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.SetQuota;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileProperties.Usage;
@@ -20,6 +22,7 @@ import io.oncefs.protocol.MasterRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -29,15 +32,19 @@ import java.util.stream.Stream;
  * the outcome against {@link FileSystemModel}.
  */
 public class EditWorkload extends ActorWorkload {
-  private static final String SNAPSHOTS = "/snapshots";
-  private static final List<String> DIRECTORIES =
+  static final String SNAPSHOTS = "/snapshots";
+  static final List<String> DIRECTORIES =
       List.of(FileSystemModel.ROOT + "/plain", FileSystemModel.QUOTA_DIRECTORY);
   private static final int FILES_PER_DIRECTORY = 3;
 
   /** Covers two scans, even on a slow clock. */
   private static final long RETENTION_SCAN_NANOS = 5_000_000_000L;
 
+  /** The index of the clients that are users, and change files. */
+  private static final int USER = -1;
+
   final FileSystemModel model;
+  private final Set<Feature> features;
 
   /** The tailers, which are stopped when the workload ends. */
   final List<TailSession> tailers = new ArrayList<>();
@@ -49,10 +56,23 @@ public class EditWorkload extends ActorWorkload {
   /**
    * @param changes how many the editors attempt
    */
-  public EditWorkload(SimCluster cluster, Run run, int changes) {
+  public EditWorkload(SimCluster cluster, Run run, int changes, Set<Feature> features) {
     super(cluster, run, changes);
+    this.features = features;
     this.model = new FileSystemModel(cluster, run::anomaly);
-    cluster.raft.observer = (command, outcome) -> run.guarded(() -> model.logged(command, outcome));
+    observe(model::logged);
+    if (has(Feature.USERS)) {
+      observe(new AccessModel(model, cluster.coverage().counts())::logged);
+    }
+  }
+
+  final boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+
+  /** Returns whether a call may have failed because of a fault. */
+  final boolean hadFaults() {
+    return run.hadFaults();
   }
 
   /** Creates the directories. */
@@ -61,18 +81,43 @@ public class EditWorkload extends ActorWorkload {
     for (String each : Stream.concat(DIRECTORIES.stream(), Stream.of(SNAPSHOTS)).toList()) {
       change(client, id -> new MasterRequest.MakeDirectory(id, each, true));
     }
+    if (has(Feature.USERS)) {
+      for (String each :
+          Stream.concat(Stream.of(FileSystemModel.ROOT), DIRECTORIES.stream()).toList()) {
+        change(
+            client,
+            id -> new FileChange.SetPermission(id, each, "", "", AccessModel.OPEN_DIRECTORY));
+      }
+      AccessModel.USERS.forEach(each -> addUser(each, USER));
+    }
   }
 
   @Override
   protected List<Actor> actors(SimClient client, int index) {
-    return List.of(
-        new Editor(this, client),
-        new Transactor(this, client),
-        new Uploader(this, client),
-        new EditedFileWriter(this, client, "writer-" + index),
-        new EditedFileWriter(this, client, null),
-        new EditedFileReader(this, client, false),
-        new EditedFileReader(this, client, true));
+    List<Actor> all =
+        new ArrayList<>(
+            List.of(new Editor(this, client, index != USER), new Uploader(this, client)));
+    if (has(Feature.USERS) && index <= 0) {
+      all.add(new PermissionEditor(this, client));
+    }
+    // A user reaches only the masters.
+    if (index != USER) {
+      all.addAll(
+          List.of(
+              new EditedFileWriter(this, client, "writer-" + index),
+              new EditedFileWriter(this, client, null),
+              new EditedFileReader(this, client, false),
+              new EditedFileReader(this, client, true)));
+      if (has(Feature.TRANSACTIONS)) {
+        all.add(new Transactor(this, client));
+      }
+    }
+    return all;
+  }
+
+  @Override
+  public Runnable onBackup() {
+    return model.backUp();
   }
 
   /**
@@ -112,7 +157,7 @@ public class EditWorkload extends ActorWorkload {
   }
 
   /** Compares the usage of the directory that has a quota with the model. */
-  protected void checkUsage(SimClient client) {
+  private void checkUsage(SimClient client) {
     Usage usage =
         run.await(
                 client
@@ -215,13 +260,18 @@ public class EditWorkload extends ActorWorkload {
     return ++records;
   }
 
-  protected final String anyDirectory() {
+  final String anyDirectory() {
     return DIRECTORIES.get(cluster.scheduler.random().nextInt(DIRECTORIES.size()));
   }
 
   /** Returns a path outside the snapshots, which may not exist. */
-  protected final String anyPath() {
+  final String anyPath() {
     return anyDirectory() + "/f" + cluster.scheduler.random().nextInt(FILES_PER_DIRECTORY);
+  }
+
+  /** Returns such a path, its directory or the root. */
+  public final String anyPathOrDirectory() {
+    return List.of("/", anyDirectory(), anyPath()).get(cluster.scheduler.random().nextInt(3));
   }
 
   /** Returns such a path or, now and then, that of any file, which may be in a snapshot. */

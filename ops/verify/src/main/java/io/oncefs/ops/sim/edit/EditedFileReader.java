@@ -82,8 +82,8 @@ final class EditedFileReader extends EditActor {
             case TRIMMED -> position() < failure.detail() && failure.detail() <= file.firstOffset;
             case NOT_FOUND -> file.gone;
             case CLOSED -> workload.isOver();
-            case CORRUPT -> workload.cluster.bucket.hasReadBadly();
-            default -> failure.kind() == Failure.Kind.UNAVAILABLE;
+            case CORRUPT -> workload.cluster.bucket.hasReadBadlySince(beganNanos);
+            default -> failure.kind() == Failure.Kind.UNAVAILABLE && workload.hadFaults();
           };
       model.require(justified, "a read at", position(), "failed without reason:", failure);
       if (failure.kind() == Failure.Kind.TRUNCATED || failure.kind() == Failure.Kind.TRIMMED) {

@@ -2,6 +2,7 @@ package io.oncefs.ops.sim.edit;
 
 import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.Condition;
@@ -30,17 +31,32 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes random changes, valid or not. The model checks their results in the log. */
 final class Editor extends EditActor {
-  Editor(EditWorkload workload, SimClient client) {
+  /** The features that act on whole trees, each as often as it is chosen. */
+  private static final List<Feature> OF_TREES =
+      List.of(
+          Feature.SNAPSHOTS,
+          Feature.SNAPSHOTS,
+          Feature.SNAPSHOTS,
+          Feature.QUOTAS,
+          Feature.RETENTION,
+          Feature.RETENTION);
+
+  private final boolean isAdministrator;
+
+  Editor(EditWorkload workload, SimClient client, boolean isAdministrator) {
     super(workload, client);
+    this.isAdministrator = isAdministrator;
   }
 
   @Override
   protected void act() {
-    workload.attempted();
+    if (isAdministrator) {
+      workload.attempted();
+    }
     String path = workload.anyPath();
     if (!model.byPath.containsKey(path)) {
       create(path);
-    } else if (random.nextInt(5) == 0) {
+    } else if (!workload.has(Feature.EDITS) || random.nextInt(5) == 0) {
       changeTree();
     } else {
       withFile(path, (status, file) -> changeFile(status));
@@ -48,7 +64,7 @@ final class Editor extends EditActor {
   }
 
   private void create(String path) {
-    if (random.nextBoolean()) {
+    if (workload.has(Feature.EDITS) && random.nextBoolean()) {
       String source = workload.anyExistingPath();
       send(id -> new Clone(id, path, source));
     } else {
@@ -66,29 +82,33 @@ final class Editor extends EditActor {
   }
 
   private void changeTree() {
-    String directory = workload.anyDirectory();
-    switch (random.nextInt(5)) {
-      case 0, 1 -> {
-        String path = workload.freshSnapshot();
-        String source = random.nextBoolean() ? FileSystemModel.ROOT : directory;
-        send(id -> new CreateSnapshot(id, path, source));
-      }
-      case 2 -> {
-        String path = workload.oldSnapshot();
-        delete(id -> new DeleteSnapshot(id, path));
-      }
-      case 3 -> {
-        Quota quota =
-            random.nextInt(4) == 0
-                ? null
-                : new Quota(
-                    1 + random.nextInt(3), random.nextLong(12 * FileSystemModel.CHUNK_BYTES));
-        send(id -> new SetQuota(id, FileSystemModel.QUOTA_DIRECTORY, quota));
-      }
-      default -> {
-        Retention retention = anyRetention();
-        send(id -> new SetRetention(id, directory, retention));
-      }
+    Feature feature = OF_TREES.get(random.nextInt(OF_TREES.size()));
+    if (!workload.has(feature)) {
+      next();
+    } else if (feature == Feature.SNAPSHOTS) {
+      changeSnapshots();
+    } else if (feature == Feature.QUOTAS) {
+      Quota quota =
+          random.nextInt(4) == 0
+              ? null
+              : new Quota(1 + random.nextInt(3), random.nextLong(12 * FileSystemModel.CHUNK_BYTES));
+      send(id -> new SetQuota(id, FileSystemModel.QUOTA_DIRECTORY, quota));
+    } else {
+      // A retention above the snapshots must leave them alone.
+      String directory = random.nextInt(3) == 0 ? EditWorkload.SNAPSHOTS : workload.anyDirectory();
+      Retention retention = anyRetention();
+      send(id -> new SetRetention(id, directory, retention));
+    }
+  }
+
+  private void changeSnapshots() {
+    if (random.nextInt(3) > 0) {
+      String path = workload.freshSnapshot();
+      String source = random.nextBoolean() ? FileSystemModel.ROOT : workload.anyDirectory();
+      send(id -> new CreateSnapshot(id, path, source));
+    } else {
+      String path = workload.oldSnapshot();
+      delete(id -> new DeleteSnapshot(id, path));
     }
   }
 
@@ -114,7 +134,9 @@ final class Editor extends EditActor {
             file.file(), random.nextBoolean() ? Condition.ANY_LENGTH : file.sealedLength());
     boolean finish = random.nextInt(4) == 0;
     int replication = 3 + random.nextInt(2);
-    Retention retention = anyRetention();
+    // The model does not know the limits of a user's retention.
+    Retention retention =
+        workload.has(Feature.RETENTION) && isAdministrator ? anyRetention() : null;
     // Clones and concats double lengths, which must stay small.
     int action = file.sealedLength() > 12 * FileSystemModel.CHUNK_BYTES ? 10 : random.nextInt(16);
     switch (action) {

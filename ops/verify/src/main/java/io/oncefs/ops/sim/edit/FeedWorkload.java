@@ -7,6 +7,7 @@ import io.oncefs.master.model.Result;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileProperties.Retention;
@@ -14,9 +15,10 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionStatus;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * that each watcher rebuilds from its events must equal the model.
  */
 public final class FeedWorkload extends EditWorkload {
-  private static final String SNAPSHOTS = "/snapshots";
+  /** The index of the client that is a user, and only watches. */
+  private static final int WATCHING_USER = -2;
 
   final TreeModel tree = new TreeModel();
 
@@ -43,21 +46,27 @@ public final class FeedWorkload extends EditWorkload {
   /** The start of the feed of the edited files. */
   private @Nullable String firstCursor;
 
+  /** The watchers whose cursors are from before a restore. */
+  private final Set<Watcher> outdated = new HashSet<>();
+
+  /** The watcher of all events, until a restore. */
   private @Nullable Watcher complete;
+
   private @Nullable Watcher ordinaryUser;
 
-  public FeedWorkload(SimCluster cluster, Run run, int changes) {
-    super(cluster, run, changes);
+  public FeedWorkload(SimCluster cluster, Run run, int changes, Set<Feature> features) {
+    super(cluster, run, changes, features);
     this.treeFeedBytes = cluster.scheduler.random().nextInt(3) == 0 ? 1_500 : 0;
-    cluster.raft.observer = cluster.raft.observer.andThen(this::logged);
+    observe(this::logged);
   }
 
   private void logged(Command command, Outcome outcome) {
-    run.guarded(() -> tree.logged(command, outcome));
+    tree.logged(command, outcome);
     if (!outcome.repeated()
         && outcome.result() instanceof Result.Transaction step
         && step.changed()
-        && step.status().state() == TransactionStatus.State.COMMITTED) {
+        && step.status().state() == TransactionStatus.State.COMMITTED
+        && step.status().name().isEmpty()) {
       commits.add(step.status());
     }
   }
@@ -84,21 +93,19 @@ public final class FeedWorkload extends EditWorkload {
     change(
         client,
         id -> new FileChange.SetFeed(id, TreeModel.WATCHED, new Retention(0, treeFeedBytes)));
-    List<Runnable> starts = new ArrayList<>();
-    SimClient user = cluster.addClient(() -> starts.forEach(Runnable::run));
-    user.actAs("bob");
-    starts.add(addActors(user, -1));
-    user.start();
+    addUser("bob", WATCHING_USER);
   }
 
-  /** The client with the index -1 is an ordinary user. */
   @Override
   protected List<Actor> actors(SimClient client, int index) {
-    if (index < 0) {
+    if (index == WATCHING_USER) {
       ordinaryUser = watch(client, TreeModel.WATCHED, null);
       return List.of(ordinaryUser);
     }
     List<Actor> all = new ArrayList<>(super.actors(client, index));
+    if (index < 0) {
+      return all;
+    }
     all.add(new TreeEditor(this, client));
     if (index == 0) {
       complete = watch(client, FileSystemModel.ROOT, firstCursor);
@@ -118,8 +125,24 @@ public final class FeedWorkload extends EditWorkload {
     return watcher;
   }
 
-  boolean mayExpire(String path) {
-    return path.equals(TreeModel.WATCHED) && treeFeedBytes > 0;
+  /** A restore invalidates every cursor. */
+  @Override
+  public Runnable onBackup() {
+    Runnable restoreModel = super.onBackup();
+    return () -> {
+      restoreModel.run();
+      complete = null;
+      watchers.stream().filter(Watcher::hasCursor).forEach(outdated::add);
+    };
+  }
+
+  /** Checks that a watcher's cursor had a reason to expire. */
+  void expired(Watcher watcher) {
+    model.require(
+        outdated.remove(watcher) || (watcher.path.equals(TreeModel.WATCHED) && treeFeedBytes > 0),
+        "the cursor of",
+        watcher.path,
+        "has expired without a reason");
   }
 
   /** Checks an event as it arrives. */
@@ -157,8 +180,11 @@ public final class FeedWorkload extends EditWorkload {
         checkFiles(each);
       }
     }
-    checkEdits(Objects.requireNonNull(complete).replayed);
-    checkRenameDuringListing(client);
+    model.require(outdated.isEmpty(), "a cursor from before the restore is still valid");
+    if (complete != null) {
+      checkEdits(complete.replayed);
+      checkRenameDuringListing(client);
+    }
   }
 
   /**

@@ -104,6 +104,27 @@ final class FileSystemModel {
     }
   }
 
+  /**
+   * Returns the action that takes the model back to its present state. Only empty tails may be
+   * opened and sealed meanwhile.
+   */
+  Runnable backUp() {
+    Map<ModelFile, Long> tails = new HashMap<>();
+    byId.values().forEach(file -> tails.put(file, file.tailBytes));
+    return () -> tails.forEach((file, tailBytes) -> file.tailBytes = tailBytes);
+  }
+
+  /** Whether a path belongs to the model, and not to another workload. */
+  static boolean isModelled(String path) {
+    return path.startsWith(ROOT) || path.startsWith(EditWorkload.SNAPSHOTS);
+  }
+
+  /** The workload of the tiers checks the policies. */
+  private static boolean isModelled(MasterRequest.Change change) {
+    return !(change instanceof FileChange.SetPolicy)
+        && !(change instanceof FileChange onPath && !isModelled(onPath.path()));
+  }
+
   void logged(Command command, Outcome outcome) {
     if (command instanceof Command.PublishFile publish) {
       checkReplicas(publish, outcome);
@@ -132,11 +153,14 @@ final class FileSystemModel {
           "free bytes");
     } else if (command instanceof Command.TrimExpired trim) {
       expired(trim);
-    } else if (command instanceof Command.Change change && !outcome.repeated()) {
+    } else if (command instanceof Command.Change change
+        && !outcome.repeated()
+        && isModelled(change.change())) {
       if (change.change() instanceof TransactionChange) {
         if (result instanceof Result.Transaction step
             && step.changed()
-            && step.status().state() == TransactionStatus.State.COMMITTED) {
+            && step.status().state() == TransactionStatus.State.COMMITTED
+            && step.status().name().isEmpty()) {
           committed(step.status());
         }
       } else if (result instanceof Result.Refused refused) {
@@ -446,8 +470,6 @@ final class FileSystemModel {
                       && !meets(replace.path(), replace.condition()));
           case INVALID ->
               file == null
-                  // A code is refused while too few chunkservers are in service.
-                  || change instanceof FileChange.SetPolicy
                   || (change instanceof Truncate truncate
                       && (truncate.length() < file.firstOffset
                           || (!file.hasOpenTail() && truncate.length() > file.bytes.length)))

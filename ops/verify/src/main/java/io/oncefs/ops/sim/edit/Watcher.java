@@ -54,6 +54,10 @@ final class Watcher extends Actor {
     step(WAIT_MILLIS, true, this::next);
   }
 
+  boolean hasCursor() {
+    return cursor != null;
+  }
+
   /** Reads until nothing is left. Call it when the faults and the changes have stopped. */
   void catchUp(ActorWorkload.Run run) {
     reader = null;
@@ -124,7 +128,8 @@ final class Watcher extends Actor {
           then.run();
         },
         failure -> {
-          if (failure.kind() == Failure.Kind.CURSOR_EXPIRED && workload.mayExpire(path)) {
+          if (failure.kind() == Failure.Kind.CURSOR_EXPIRED) {
+            workload.expired(this);
             hit(CoverageProbe.FEED_EXPIRED);
             cursor = null;
             reader = null;

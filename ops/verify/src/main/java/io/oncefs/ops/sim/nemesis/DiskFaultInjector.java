@@ -117,31 +117,44 @@ final class DiskFaultInjector {
     if (stripes.isEmpty()) {
       return false;
     }
-    Stripe stripe = stripes.get(random.nextInt(stripes.size()));
-    ChunkRow row = stripe.fragments().get(random.nextInt(stripe.fragments().size()));
-    SimServer victim =
+    // A fragment moves only briefly, so it is preferred.
+    List<ChunkRow> fragments = stripes.stream().flatMap(each -> each.fragments().stream()).toList();
+    List<ChunkRow> moving = fragments.stream().filter(each -> valid(each).size() > 1).toList();
+    ChunkRow row = pick(moving.isEmpty() ? fragments : moving);
+    Stripe stripe =
+        stripes.stream().filter(each -> each.contains(row.id())).findFirst().orElseThrow();
+    List<SimServer> holders =
         cluster.servers.stream()
             .filter(each -> holdsIntact(each, row.id(), Objects.requireNonNull(row.decision())))
-            .findFirst()
-            .orElse(null);
-    if (victim == null || !survives(stripe, (fragment, holder) -> fragment.equals(row.id()))) {
+            .toList();
+    SimServer victim = holders.isEmpty() ? null : pick(holders);
+    if (victim == null
+        || !survives(stripe, (fragment, holder) -> fragment.equals(row.id()) && holder == victim)) {
       return false;
     }
     victim.damage(row.id(), random.nextLong(row.sealedLength()));
     return true;
   }
 
-  /**
-   * Whether enough intact fragments remain without those that a fault takes. A moving fragment
-   * counts only if both of its replicas are intact, because the masters may remove either.
-   */
+  private <T> T pick(List<T> from) {
+    return from.get(random.nextInt(from.size()));
+  }
+
+  private static List<StoreId> valid(ChunkRow row) {
+    return Objects.requireNonNull(row.decision()).valid();
+  }
+
+  /** Whether enough intact fragments remain without those that a fault takes. */
   private boolean survives(Stripe stripe, BiPredicate<ChunkId, SimServer> taken) {
     return stripe.fragments().stream().filter(each -> isIntact(each, taken)).count()
         >= stripe.code().data();
   }
 
+  /**
+   * One intact replica of a moving fragment is enough, unless the masters have verified the other.
+   * They may then be removing the intact one already.
+   */
   private boolean isIntact(ChunkRow fragment, BiPredicate<ChunkId, SimServer> taken) {
-    List<StoreId> valid = Objects.requireNonNull(fragment.decision()).valid();
     List<StoreId> intact =
         cluster.servers.stream()
             .filter(
@@ -150,7 +163,9 @@ final class DiskFaultInjector {
                         && !each.corruptReplicas().contains(fragment.id()))
             .map(SimServer::id)
             .toList();
-    return !valid.isEmpty() && intact.containsAll(valid);
+    return valid(fragment).stream().anyMatch(intact::contains)
+        && valid(fragment).stream()
+            .allMatch(each -> intact.contains(each) || !cluster.wasVerified(each, fragment.id()));
   }
 
   private List<Stripe> stripes() {

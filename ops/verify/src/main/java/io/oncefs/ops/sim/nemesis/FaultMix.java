@@ -97,11 +97,13 @@ public enum FaultMix {
           Fault.NEEDLESS_SEAL,
           Fault.DEPOSE_LEADER)),
   /**
-   * All faults, except those that could destroy the last good copy in combination with the others.
+   * All faults, except those that could destroy the last good copy in combination with the others,
+   * and the one that needs racks.
    */
   EVERYTHING(
       EnumSet.complementOf(
-          EnumSet.of(Fault.LOSE_SUFFIX, Fault.DAMAGE_BYTE, Fault.DAMAGE_FRAGMENT)));
+          EnumSet.of(
+              Fault.LOSE_SUFFIX, Fault.DAMAGE_BYTE, Fault.DAMAGE_FRAGMENT, Fault.RACK_OUTAGE)));
 
   private final EnumSet<Fault> faults;
 

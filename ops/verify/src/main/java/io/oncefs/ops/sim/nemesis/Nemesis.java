@@ -33,6 +33,7 @@ public final class Nemesis {
   private final AdminFaultInjector admin;
   private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
   private long pausedUntilNanos;
+  private long nextRackOutageNanos;
   private int flapsLeft;
   private boolean stopped;
 
@@ -143,6 +144,7 @@ public final class Nemesis {
       case RACE_CLEAN_SEAL -> timed.raceCleanSeal();
       case STALE_PRIMARY -> timed.stalePrimary();
       case LULL -> timed.lull();
+      case RACK_OUTAGE -> stopRack(pick(cluster.servers).rack());
       case ASSIGN_DUTY -> admin.changeAdminState();
       case FORGET_STORE -> admin.forgetLost();
       case SWITCH_BALANCING -> admin.switchBalancing();
@@ -213,6 +215,23 @@ public final class Nemesis {
     if (flapsLeft > 0) {
       later(downNanos + upTo(5 * SECOND), () -> flap(server));
     }
+  }
+
+  /** Stops one rack at a time, with a while in between in which the cluster can work. */
+  private boolean stopRack(String rack) {
+    long now = cluster.scheduler.nowNanos();
+    if (rack.isEmpty() || now < nextRackOutageNanos) {
+      return false;
+    }
+    long downNanos = upTo(3 * LEASE_NANOS);
+    nextRackOutageNanos = now + downNanos + upTo(2 * LEASE_NANOS);
+    for (SimServer each : cluster.servers) {
+      if (each.rack().equals(rack)) {
+        each.kill();
+        later(downNanos, () -> restart(each));
+      }
+    }
+    return true;
   }
 
   private static void restart(SimNode node) {

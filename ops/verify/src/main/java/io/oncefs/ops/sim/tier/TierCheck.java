@@ -13,6 +13,8 @@ import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.ops.sim.cluster.SimBucket;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.Tier;
@@ -22,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Checks that every chunk is where its policies want it, and that the bucket has exactly the images
@@ -32,7 +36,8 @@ public final class TierCheck {
   private TierCheck() {}
 
   /** Returns one line for each piece of unfinished work. */
-  public static List<String> pending(RowSource rows, SimBucket bucket) {
+  public static List<String> pending(RowSource rows, SimCluster cluster) {
+    SimBucket bucket = cluster.bucket;
     List<String> pending = new ArrayList<>();
     TierIndex tiers = new TierIndex(rows);
     if (!tiers.hasTiers()) {
@@ -55,6 +60,14 @@ public final class TierCheck {
               || !tiers.hasIntactImage(row.id()))) {
         pending.add(image + " is missing or damaged");
       }
+      Stripe stripe = new ChunkIndex(rows).stripe(row.id());
+      if (stripe != null) {
+        crowdedRacks(stripe, cluster)
+            .forEach(
+                rack ->
+                    pending.add(
+                        row.id() + " would not survive the loss of " + rack + ": " + stripe));
+      }
       if (image != null && !row.replicas().isEmpty()) {
         pending.add(row.id() + " has both an image and replicas");
       }
@@ -71,6 +84,29 @@ public final class TierCheck {
       pending.add("objects are still being written or deleted");
     }
     return pending;
+  }
+
+  /**
+   * Lists the racks with more fragments than the stripe can lose, if the chunkservers allow a
+   * placement that has none.
+   */
+  static List<String> crowdedRacks(Stripe stripe, SimCluster cluster) {
+    int parity = stripe.code().parity();
+    Map<String, List<SimServer>> racks =
+        new TreeMap<>(cluster.servers.stream().collect(Collectors.groupingBy(SimServer::rack)));
+    if (racks.values().stream().mapToInt(each -> Math.min(parity, each.size())).sum()
+        < stripe.code().fragments()) {
+      return List.of();
+    }
+    racks
+        .values()
+        .removeIf(
+            rack ->
+                stripe.count(
+                        (fragment, store) ->
+                            rack.stream().anyMatch(each -> each.id().equals(store)))
+                    <= parity);
+    return List.copyOf(racks.keySet());
   }
 
   /**

@@ -1,108 +1,149 @@
 package io.oncefs.ops.sim.tier;
 
 import io.oncefs.client.session.read.FileReadSession;
-import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
 import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimBucket.BucketFault;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
-import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
-import io.oncefs.ops.sim.edit.EditWorkload;
-import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FileChange;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.Tier;
 import io.oncefs.protocol.TierChange;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the edit workload while policies change and the object store fails. When that has been
- * checked, it takes a backup of the masters, lets chunks move on, restores the backup, and has
- * everything checked again.
+ * Moves the chunks of the other workloads to buckets and erasure codes, while policies change and
+ * the object store fails.
  */
-public class TierWorkload extends EditWorkload {
+public final class TierWorkload extends ActorWorkload {
   private static final long SECOND = 1_000_000_000L;
-
-  /**
-   * A file that is written just before the backup, so that its tail is still open in the backup.
-   */
-  private static final String LATE_FILE = "/late";
+  private static final String UNREAD_FILE = "/unread";
 
   private final SplittableRandom random;
-  private final List<String> tiers;
-  private byte[] lateContent = new byte[0];
-  private @Nullable FileId lateFile;
+  private final Supplier<String> paths;
 
-  public TierWorkload(SimCluster cluster, Run run, int changes) {
-    this(cluster, run, changes, List.of("cool", "cold"));
-  }
+  /** The names of the buckets and codes, of which the first is used from the start. */
+  private final List<String> tiers = new ArrayList<>();
 
   /**
-   * @param tiers the names of buckets and codes, of which the first is used from the start
+   * @param paths supplies the paths that get policies
    */
-  TierWorkload(SimCluster cluster, Run run, int changes, List<String> tiers) {
-    super(cluster, run, changes);
-    this.tiers = tiers;
+  public TierWorkload(SimCluster cluster, Run run, Set<Feature> features, Supplier<String> paths) {
+    super(cluster, run, 0);
     this.random = cluster.scheduler.random();
-    cluster.raft.observer = cluster.raft.observer.andThen(this::count);
+    this.paths = paths;
+    if (features.contains(Feature.CODES)) {
+      tiers.addAll(cluster.servers.size() >= 9 ? List.of("6+3", "3+2") : List.of("3+2"));
+      observe(new StripeObserver(cluster, run)::logged);
+    }
+    if (features.contains(Feature.TIERS)) {
+      tiers.addAll(tiers.isEmpty() ? List.of("cool", "cold") : List.of("cold"));
+    }
+    observe(this::logged);
   }
 
-  /** Counts the rare branches that a logged command has reached. */
-  void count(Command command, Outcome outcome) {
+  private void logged(Command command, Outcome outcome) {
     if (command instanceof Command.ChangeImages change
         && outcome.result() instanceof Result.Cleared applied
-        && applied.rows() > 0) {
+        && applied.rows() > 0
+        && ErasureCode.named(change.steps().get(0).tier()) == null) {
       cluster
           .coverage()
           .counts()
           .hit(CoverageProbe.valueOf("IMAGE_" + change.steps().get(0).kind()));
+    } else if (command instanceof Command.Change logged
+        && logged.change() instanceof FileChange.SetPolicy set
+        && !outcome.repeated()) {
+      boolean refused =
+          outcome.result() instanceof Result.Refused refusal
+              && refusal.code() == MasterReply.Failed.Code.INVALID;
+      if ((refused || outcome.result() instanceof Result.Entry)
+          && refused != lacksServers(set.policy())) {
+        run.anomaly(set + " got " + outcome.result());
+      }
     }
+  }
+
+  /** Whether a policy has a code with more fragments than there are chunkservers in service. */
+  private boolean lacksServers(@Nullable Policy policy) {
+    ErasureCode code = policy == null ? null : ErasureCode.named(policy.tier());
+    return code != null
+        && cluster.read(
+                rows -> {
+                  Registry registry = new Registry(rows);
+                  return registry.all().stream()
+                      .filter(each -> !registry.isRetiring(each.store()))
+                      .map(each -> each.chunkserver())
+                      .distinct()
+                      .count();
+                })
+            < code.fragments();
   }
 
   @Override
   public void setUp(SimClient client) {
-    super.setUp(client);
-    for (String name : tiers) {
-      ErasureCode code = ErasureCode.named(name);
-      int minBytes = 1 + random.nextInt(300);
-      Tier tier =
-          code == null
-              ? new Tier(name, "", "region", "bucket", name + "/", minBytes)
-              : Tier.of(code, minBytes);
-      run.await(
-          client
-              .session()
-              .change(id -> new TierChange.SetTier(id, tier), MasterReply.Deleted.class),
-          "a tier");
+    while (cluster.read(rows -> new Registry(rows).all().size()) < cluster.servers.size()) {
+      run.stepFor(SECOND / 20, "the chunkservers to register");
     }
-    change(client, id -> new FileChange.SetPolicy(id, "/", new Policy(tiers.get(0), 0)));
+    cluster.bucket.setCredentials(buckets());
+    tiers.forEach(each -> define(client, each));
+    setPolicy(client, "/", new Policy(tiers.get(0), 0));
+  }
+
+  List<String> buckets() {
+    return tiers.stream().filter(each -> ErasureCode.named(each) == null).toList();
+  }
+
+  /** Defines a tier. The bucket must not have faults. */
+  void define(SimClient client, String name) {
+    ErasureCode code = ErasureCode.named(name);
+    int minBytes = 1 + random.nextInt(300);
+    Tier tier =
+        code == null
+            ? new Tier(name, "", "region", "bucket", name + "/", minBytes)
+            : Tier.of(code, minBytes);
+    run.await(
+        client.session().change(id -> new TierChange.SetTier(id, tier), MasterReply.Deleted.class),
+        "a tier");
+  }
+
+  void setPolicy(SimClient client, String path, @Nullable Policy policy) {
+    change(client, id -> new FileChange.SetPolicy(id, path, policy));
   }
 
   @Override
   protected List<Actor> actors(SimClient client, int index) {
-    List<Actor> all = new ArrayList<>(super.actors(client, index));
-    if (index == 0) {
-      all.add(new Operator(client));
-    }
-    return all;
+    return index == 0 ? List.of(new Operator(client)) : List.of();
+  }
+
+  @Override
+  public boolean isOver() {
+    return run.hasEnded();
+  }
+
+  /** Stripes are written only seconds after their chunks, and must meet the faults too. */
+  @Override
+  public long furtherFaultNanos() {
+    return buckets().equals(tiers) ? 0 : random.nextLong(4 * SECOND, 20 * SECOND);
   }
 
   /** Changes policies and the faults of the bucket now and then. */
@@ -120,7 +161,7 @@ public class TierWorkload extends EditWorkload {
         next();
         return;
       }
-      String path = List.of("/", anyDirectory(), anyPath()).get(random.nextInt(3));
+      String path = paths.get();
       Policy policy = anyPolicy();
       then(
           session()
@@ -130,7 +171,7 @@ public class TierWorkload extends EditWorkload {
     }
   }
 
-  private @Nullable Policy anyPolicy() {
+  @Nullable Policy anyPolicy() {
     return switch (random.nextInt(6)) {
       case 0 -> null;
       case 1 -> new Policy(Tier.REPLICATED, 0);
@@ -138,7 +179,7 @@ public class TierWorkload extends EditWorkload {
     };
   }
 
-  private void changeFaults() {
+  void changeFaults() {
     Set<BucketFault> faults =
         Stream.of(BucketFault.values())
             .filter(each -> random.nextInt(3) == 0)
@@ -149,149 +190,51 @@ public class TierWorkload extends EditWorkload {
   /** Lets the last chunks move under faults too. */
   @Override
   public void settle(SimClient client) {
-    super.settle(client);
     run.stepFor(random.nextLong(6 * SECOND), "chunks to move");
     cluster.bucket.setFaults(Set.of(), 0);
   }
 
-  @Override
-  public boolean disturb(SimClient client) {
-    // The files no longer change, and the model cannot follow a log that is rolled back.
-    cluster.raft.observer = this::count;
-    moveFor(client, 4 * SECOND);
-    writeLateFile(client);
-    int backup = cluster.backUp();
-    cluster.bucket.setFaults(Set.of(), 0);
-    if (random.nextBoolean()) {
-      change(client, id -> new FileChange.Concat(id, LATE_FILE, List.of(), true));
-    }
-    moveFor(client, 16 * SECOND);
-    cluster.masters.forEach(SimNode::kill);
-    run.stepFor(SECOND, "the masters to stop");
-    cluster.restore(backup, 1L << 33);
-    cluster.masters.forEach(SimNode::start);
-    if (random.nextInt(4) == 0) {
-      // The chunkservers then list their replicas before the bucket can be listed.
-      cluster.bucket.setFaults(Set.of(BucketFault.DOWN), 1);
-      run.stepFor(14 * SECOND, "the restored tails to be fenced");
-    }
-    moveFor(client, 6 * SECOND);
-    cluster.bucket.setFaults(Set.of(), 0);
-    seal(client, LATE_FILE);
-    return true;
-  }
-
   /**
-   * Changes the policy of the root, and lets chunks move while servers crash and the bucket fails.
-   */
-  private void moveFor(SimClient client, long nanosMax) {
-    Policy policy = anyPolicy();
-    change(client, id -> new FileChange.SetPolicy(id, "/", policy));
-    for (int step = 0; step < 2; step++) {
-      run.stepFor(random.nextLong(nanosMax / 2), "chunks to move");
-      if (random.nextInt(3) == 0) {
-        changeFaults();
-      }
-      if (random.nextInt(4) == 0) {
-        SimNode node =
-            random.nextBoolean()
-                ? cluster.masters.get(random.nextInt(cluster.masters.size()))
-                : cluster.servers.get(random.nextInt(cluster.servers.size()));
-        node.kill();
-        node.start();
-      }
-    }
-  }
-
-  private void writeLateFile(SimClient client) {
-    lateContent = new byte[400 + random.nextInt(20_000)];
-    random.nextBytes(lateContent);
-    lateFile = write(client, LATE_FILE, lateContent);
-  }
-
-  private FileId write(SimClient client, String path, byte[] content) {
-    FileId file =
-        change(
-                client,
-                id ->
-                    new MasterRequest.CreateFile(
-                        id, path, new FileOptions(3, 2, 64 << 10), true, true))
-            .file();
-
-    AppendSession writer =
-        run.await(client.session().appender(file, SimClient.WRITER_SETTINGS), "a writer");
-    run.await(
-        writer.append(0, Slice.of(content), ChunkRequest.AppendRecord.ANY_LENGTH), "an append");
-    return file;
-  }
-
-  @Override
-  public void check(SimClient client) {
-    super.check(client);
-    if (lateFile != null) {
-      FileReadSession reader = run.await(client.session().reader(lateFile), "a reader");
-      long length = run.await(reader.length(), "the length of " + LATE_FILE);
-      ByteArrayOutputStream read = new ByteArrayOutputStream();
-      if (length > 0) {
-        run.await(reader.read(0, (int) length, length), LATE_FILE + " to be read")
-            .forEach(each -> read.writeBytes(each.toBytes()));
-      }
-      if (!Arrays.equals(read.toByteArray(), lateContent)) {
-        run.anomaly(
-            LATE_FILE
-                + " has "
-                + length
-                + " other bytes than the "
-                + lateContent.length
-                + " that were acknowledged");
-      }
-    }
-  }
-
-  /**
-   * After the backup, the model does not see the empty tails that the masters open, which count
-   * towards a quota.
+   * {@link TierCheck} has checked where the chunks are, and the other workloads check their bytes.
    */
   @Override
-  protected void checkUsage(SimClient client) {
-    if (lateFile == null) {
-      super.checkUsage(client);
+  public void check(SimClient client) {}
+
+  @Override
+  public void deleteAll(SimClient client) {
+    if (!buckets().isEmpty()) {
+      readBadly(client);
     }
   }
 
   /**
    * Reads a cold file that no chunkserver has cached while the bucket returns wrong bytes. The read
-   * may fail, but must not return them. The readers of the workload rarely meet this case.
+   * may fail if it has met such bytes, but must not return them. The readers of the other workloads
+   * rarely meet this case.
    */
   private void readBadly(SimClient client) {
-    String path = "/unread";
     byte[] content = new byte[1_000];
     random.nextBytes(content);
-    FileId file = write(client, path, content);
-    change(client, id -> new FileChange.SetPolicy(id, path, new Policy(tiers.get(0), 0)));
-    seal(client, path);
-    run.stepFor(10 * SECOND, path + " to move");
+    FileId file = write(client, UNREAD_FILE, content);
+    setPolicy(client, UNREAD_FILE, new Policy(buckets().get(0), 0));
+    seal(client, UNREAD_FILE);
+    run.stepFor(10 * SECOND, UNREAD_FILE + " to move");
     FileReadSession reader = run.await(client.session().reader(file), "a reader");
+    long beganNanos = cluster.scheduler.nowNanos();
     cluster.bucket.setFaults(Set.of(BucketFault.BAD_READ), 0.5);
     List<Slice> read =
         run.await(
-            reader
-                .read(0, content.length, content.length)
-                .exceptionally(failed -> List.of(Slice.of(content))),
-            path + " to be read");
+            reader.read(0, content.length, content.length).exceptionally(failed -> List.of()),
+            UNREAD_FILE + " to be read");
     cluster.bucket.setFaults(Set.of(), 0);
-    if (!read.equals(List.of(Slice.of(content)))) {
-      run.anomaly("a reader of " + path + " got wrong bytes from the bucket");
+    if (read.isEmpty()
+        ? !cluster.bucket.hasReadBadlySince(beganNanos)
+        : !read.equals(List.of(Slice.of(content)))) {
+      run.anomaly("a reader of " + UNREAD_FILE + " got wrong bytes, or failed without a fault");
     }
-    delete(client, path);
-  }
-
-  @Override
-  public void deleteAll(SimClient client) {
-    if (ErasureCode.named(tiers.get(0)) == null) {
-      readBadly(client);
+    if (!Arrays.equals(read(client, file), content)) {
+      run.anomaly(UNREAD_FILE + " has wrong bytes once the bucket works again");
     }
-    super.deleteAll(client);
-    delete(client, LATE_FILE);
+    delete(client, UNREAD_FILE);
   }
 }

@@ -1,4 +1,7 @@
-/** The workload that moves chunks to a faulty object store and back, across a metadata restore. */
+/**
+ * The workloads that move chunks to a faulty object store and to erasure codes, and that restore
+ * the masters.
+ */
 @NullMarked
 package io.oncefs.ops.sim.tier;
 

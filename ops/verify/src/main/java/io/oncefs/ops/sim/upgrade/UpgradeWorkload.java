@@ -36,19 +36,33 @@ public final class UpgradeWorkload extends ActorWorkload {
   private static final String FILE = DIRECTORY + "/file";
   private static final long SECOND = 1_000_000_000L;
 
-  private final SimVersions versions;
+  /** The newest level of each release. */
+  private static final List<FeatureLevel> RELEASED =
+      List.of(FeatureLevel.V1, FeatureLevel.V3, FeatureLevel.V8);
 
-  /** Installs the old versions, so the cluster must not have started. */
-  public UpgradeWorkload(SimCluster cluster, Run run, int attempts, Set<Fault> faults) {
+  private final SimVersions versions;
+  private final FeatureLevel old;
+
+  /**
+   * Installs the old versions, so the cluster must not have started.
+   *
+   * @param fromAnyRelease whether they may be older than the latest release
+   */
+  public UpgradeWorkload(
+      SimCluster cluster, Run run, int attempts, Set<Fault> faults, boolean fromAnyRelease) {
     super(cluster, run, attempts);
     this.versions = cluster.network.versions;
-    FeatureLevel old = cluster.scheduler.random().nextBoolean() ? FeatureLevel.V1 : FeatureLevel.V3;
+    this.old =
+        RELEASED.get(
+            fromAnyRelease
+                ? cluster.scheduler.random().nextInt(RELEASED.size())
+                : RELEASED.size() - 1);
     cluster.masters.forEach(each -> versions.installOld(each.address, old));
     // The masters rightly ignore a store that has left or has not registered yet.
     if (!faults.contains(Fault.LOSE_DISK) && !faults.contains(Fault.ASSIGN_DUTY)) {
       cluster.servers.forEach(each -> versions.installOld(each.address, old));
     }
-    cluster.raft.observer = (command, outcome) -> requireSupport(command);
+    observe((command, outcome) -> requireSupport(command));
   }
 
   private void requireSupport(Command command) {
@@ -69,6 +83,12 @@ public final class UpgradeWorkload extends ActorWorkload {
   public void setUp(SimClient client) {
     change(client, id -> new MasterRequest.CreateFile(id, FILE, FileOptions.DEFAULT, true, true));
     run.await(client.session().pause(3 * SECOND), "every chunkserver to register");
+    if (!old.isAutomatic()) {
+      // A new cluster of that release begins at its newest level.
+      run.await(
+          client.session().ask(new MasterRequest.RaiseFeatureLevel(old), MasterReply.Noted.class),
+          "the first level");
+    }
   }
 
   @Override
@@ -139,7 +159,9 @@ public final class UpgradeWorkload extends ActorWorkload {
   }
 
   /** Finishes the upgrade, before the final checks need operations of later levels. */
-  public void finish(SimClient client) {
+  public void finish() {
+    SimClient client = cluster.addClient(() -> {});
+    client.start();
     outdated().forEach(this::upgrade);
     run.await(client.session().pause(15 * SECOND), "heartbeats");
     CompletableFuture<MasterReply.Noted> raised = raise(client.session());

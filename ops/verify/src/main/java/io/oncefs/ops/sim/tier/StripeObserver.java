@@ -8,50 +8,27 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.model.ImageStep;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
-import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.ErasureCode;
 import java.util.List;
 
-/**
- * Runs the workload of the tiers with erasure codes, and checks where their fragments are after
- * each change.
- */
-public final class CodeWorkload extends TierWorkload {
+/** Follows the masters' log, and checks where the fragments are after each change. */
+final class StripeObserver {
   private static final long SECOND = 1_000_000_000L;
 
+  private final SimCluster cluster;
+  private final ActorWorkload.Run run;
   private boolean checkDue;
 
-  public CodeWorkload(SimCluster cluster, Run run, int changes) {
-    super(cluster, run, changes, tiers(cluster));
+  StripeObserver(SimCluster cluster, ActorWorkload.Run run) {
+    this.cluster = cluster;
+    this.run = run;
   }
 
-  /** Some runs also move chunks between a code and a bucket. */
-  private static List<String> tiers(SimCluster cluster) {
-    if (cluster.servers.size() >= 9) {
-      return List.of("6+3", "3+2");
-    }
-    return cluster.scheduler.random().nextInt(3) == 0 ? List.of("3+2", "cold") : List.of("3+2");
-  }
-
-  @Override
-  public void setUp(SimClient client) {
-    while (cluster.read(rows -> new Registry(rows).all().size()) < cluster.servers.size()) {
-      run.stepFor(SECOND / 20, "the chunkservers to register");
-    }
-    super.setUp(client);
-  }
-
-  /** Stripes are written only seconds after their chunks, and must meet the faults too. */
-  @Override
-  public long furtherFaultNanos() {
-    return cluster.scheduler.random().nextLong(4 * SECOND, 20 * SECOND);
-  }
-
-  @Override
-  void count(Command command, Outcome outcome) {
+  void logged(Command command, Outcome outcome) {
     if (!(outcome.result() instanceof Result.Cleared applied) || applied.rows() == 0) {
       return;
     }
@@ -61,9 +38,12 @@ public final class CodeWorkload extends TierWorkload {
     } else if (command instanceof Command.PlanCopies copies) {
       copies.plans().forEach(each -> countCopy(each.chunk()));
     } else if (command instanceof Command.DismissReplica dismissal
-        && dismissal.keep() == 0
         && isFragment(dismissal.chunk())) {
-      hit(CoverageProbe.FRAGMENT_DAMAGED);
+      if (dismissal.keep() == 0) {
+        hit(CoverageProbe.FRAGMENT_DAMAGED);
+      } else {
+        checkSurvivor(dismissal);
+      }
     }
     if (!checkDue) {
       checkDue = true;
@@ -73,6 +53,35 @@ public final class CodeWorkload extends TierWorkload {
             checkDue = false;
             cluster.read(rows -> TierCheck.sharedChunkservers(rows, false)).forEach(run::anomaly);
           });
+    }
+  }
+
+  /**
+   * An intact fragment must not be removed in favour of a damaged one, unless that was still intact
+   * at its check.
+   */
+  private void checkSurvivor(Command.DismissReplica dismissal) {
+    ChunkId fragment = dismissal.chunk();
+    ChunkRow row = cluster.read(rows -> new ChunkIndex(rows).existing(fragment));
+    List<SimServer> staying =
+        cluster.servers.stream().filter(each -> row.isValid(each.id())).toList();
+    boolean wasIntact =
+        cluster.servers.stream()
+            .anyMatch(
+                each ->
+                    each.id().equals(dismissal.store())
+                        && each.isUp()
+                        && each.isSealed(fragment)
+                        && !each.corruptReplicas().contains(fragment));
+    if (wasIntact
+        && dismissal.keep() == 1
+        && !staying.isEmpty()
+        && staying.stream()
+            .allMatch(
+                each ->
+                    each.corruptReplicas().contains(fragment)
+                        && !cluster.wasVerified(each.id(), fragment))) {
+      run.anomaly(dismissal + " has removed the only intact replica of a fragment");
     }
   }
 
@@ -108,6 +117,10 @@ public final class CodeWorkload extends TierWorkload {
             .orElse(null);
     if (source == null) {
       hit(CoverageProbe.FRAGMENT_REBUILT);
+    } else if (TierCheck.crowdedRacks(
+            cluster.read(rows -> new ChunkIndex(rows).stripeOf(row)), cluster)
+        .contains(source.rack())) {
+      hit(CoverageProbe.STRIPE_SPREAD);
     } else {
       hit(
           cluster.read(rows -> new Registry(rows).isRetiring(source.id()))

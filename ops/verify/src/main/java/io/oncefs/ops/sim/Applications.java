@@ -1,0 +1,128 @@
+package io.oncefs.ops.sim;
+
+import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.bank.BankWorkload;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Feature;
+import io.oncefs.ops.sim.edit.EditWorkload;
+import io.oncefs.ops.sim.edit.FeedWorkload;
+import io.oncefs.ops.sim.shared.SharedWriterWorkload;
+import io.oncefs.ops.sim.tier.RestoreWorkload;
+import io.oncefs.ops.sim.tier.TierWorkload;
+import io.oncefs.ops.sim.upgrade.UpgradeWorkload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The workloads of a scenario's features, which run side by side on one cluster. */
+final class Applications {
+  private final List<ActorWorkload> all = new ArrayList<>();
+  private final @Nullable UpgradeWorkload upgrade;
+  private final @Nullable RestoreWorkload restore;
+
+  /** The cluster must not have started. */
+  Applications(Scenario scenario, int operations, SimCluster cluster, ActorWorkload.Run run) {
+    Set<Feature> features = scenario.features();
+    // The other features need the level of the latest release.
+    boolean alone = features.equals(Set.of(Feature.APPENDS, Feature.UPGRADE));
+    upgrade =
+        scenario.has(Feature.UPGRADE)
+            ? add(new UpgradeWorkload(cluster, run, operations, scenario.faults(), alone))
+            : null;
+
+    Supplier<String> paths = () -> "/";
+    if (scenario.has(Feature.FILES)) {
+      EditWorkload files =
+          add(
+              scenario.has(Feature.FEEDS)
+                  ? new FeedWorkload(cluster, run, operations, features)
+                  : new EditWorkload(cluster, run, operations, features));
+      paths = files::anyPathOrDirectory;
+    }
+    if (scenario.has(Feature.BANK)) {
+      add(new BankWorkload(cluster, run, operations));
+    }
+    if (scenario.has(Feature.SHARED_WRITERS)) {
+      add(new SharedWriterWorkload(cluster, run, operations));
+    }
+    TierWorkload tiers = null;
+    if (scenario.has(Feature.TIERS) || scenario.has(Feature.CODES)) {
+      tiers = add(new TierWorkload(cluster, run, features, paths));
+    }
+    restore =
+        scenario.has(Feature.RESTORE)
+            ? add(new RestoreWorkload(cluster, run, tiers, List.copyOf(all)))
+            : null;
+  }
+
+  private <W extends ActorWorkload> W add(W workload) {
+    all.add(workload);
+    return workload;
+  }
+
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  void setUp(SimClient client) {
+    all.forEach(each -> each.setUp(client));
+  }
+
+  /** See {@link ActorWorkload#addActors}. */
+  Runnable addActors(SimClient client, int index) {
+    List<Runnable> starts = all.stream().map(each -> each.addActors(client, index)).toList();
+    return () -> starts.forEach(Runnable::run);
+  }
+
+  boolean hasAttemptsLeft() {
+    for (ActorWorkload each : all) {
+      if (each.hasAttemptsLeft()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  long furtherFaultNanos() {
+    return all.stream().mapToLong(ActorWorkload::furtherFaultNanos).max().orElse(0);
+  }
+
+  boolean isBusy() {
+    return all.stream().anyMatch(ActorWorkload::isBusy);
+  }
+
+  /** Finishes an upgrade, before the final checks need operations of later levels. */
+  void finishUpgrade() {
+    if (upgrade != null) {
+      upgrade.finish();
+    }
+  }
+
+  /** Has the tail of a file sealed. */
+  void seal(SimClient client, String path) {
+    all.get(0).seal(client, path);
+  }
+
+  void settle(SimClient client) {
+    all.forEach(each -> each.settle(client));
+  }
+
+  void check(SimClient client) {
+    all.forEach(each -> each.check(client));
+  }
+
+  /** Restores the masters if the scenario says so, and returns whether it did. */
+  boolean restore(SimClient client) {
+    if (restore != null) {
+      restore.restore(client);
+    }
+    return restore != null;
+  }
+
+  void deleteAll(SimClient client) {
+    all.forEach(each -> each.deleteAll(client));
+  }
+}

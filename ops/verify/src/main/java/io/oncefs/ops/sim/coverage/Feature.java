@@ -1,0 +1,51 @@
+package io.oncefs.ops.sim.coverage;
+
+import java.util.Set;
+
+/** Something that a simulated run may do. Any set of features can be combined. */
+public enum Feature {
+  /** Writers, readers and tailers on files that only grow, and short-lived files. */
+  APPENDS(0.5),
+  /**
+   * Writers, readers and puts on files whose every change a model follows. The next six features
+   * act on these files.
+   */
+  FILES(1),
+  /** Truncations, trims, concatenations, clones, renames and deletions. */
+  EDITS(0.7),
+  TRANSACTIONS(0.5),
+  SNAPSHOTS(0.6),
+  RETENTION(0.6),
+  QUOTAS(0.5),
+  /** Two ordinary users make changes too, while owners and modes change. */
+  USERS(0.4),
+  /** Transactions move money between files, and their clients die between any two steps. */
+  BANK(0.3),
+  /** Several clients append under the same writer names, as gateways do. */
+  SHARED_WRITERS(0.25),
+  /** Chunks of all files move to a faulty object store and back. */
+  TIERS(0.45),
+  /** Chunks of all files are erasure coded. */
+  CODES(0.45),
+  /** The chunkservers are in racks. */
+  RACKS(0.6),
+  /** Watchers follow the change feeds of the modelled files and of moving directories. */
+  FEEDS(0.35),
+  /** A second cluster mirrors the files, and is promoted. */
+  MIRROR(0.35),
+  /** The servers start at an old version, and are upgraded one at a time. */
+  UPGRADE(0.25),
+  /** At the end, the masters are restored from a backup, and everything is checked again. */
+  RESTORE(0.5);
+
+  /** The modelled files with all kinds of change. */
+  public static final Set<Feature> EDITING =
+      Set.of(FILES, EDITS, TRANSACTIONS, SNAPSHOTS, RETENTION, QUOTAS);
+
+  /** The share of the swarm's seeds that have it. */
+  public final double chance;
+
+  Feature(double chance) {
+    this.chance = chance;
+  }
+}

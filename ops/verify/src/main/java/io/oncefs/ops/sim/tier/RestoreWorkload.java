@@ -1,0 +1,193 @@
+package io.oncefs.ops.sim.tier;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimBucket.BucketFault;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.cluster.SimNode;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileProperties.Policy;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TierChange;
+import io.oncefs.storage.rocksdb.buffer.BufferedChunk.Run;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a backup of the masters once the other workloads have been checked, lets chunks move on,
+ * and restores the backup. Nothing that was acknowledged before the backup may be lost, and the
+ * bucket must not change until the restore is confirmed.
+ */
+public final class RestoreWorkload extends ActorWorkload {
+  private static final long SECOND = 1_000_000_000L;
+
+  /**
+   * A file that is written just before the backup, so that its tail is still open in the backup.
+   */
+  private static final String LATE_FILE = "/late";
+
+  /** A file that is written after the backup, so that only the lost masters know its chunk. */
+  private static final String LOST_FILE = "/lost";
+
+  /** A tier that is defined after the backup. */
+  private static final String LATE_TIER = "late";
+
+  private final SplittableRandom random;
+  private final @Nullable TierWorkload tiers;
+  private final List<ActorWorkload> others;
+  private final byte[] lateContent;
+  private @Nullable FileId lateFile;
+
+  /**
+   * @param others the workloads whose models must follow the restore
+   */
+  public RestoreWorkload(
+      SimCluster cluster, Run run, @Nullable TierWorkload tiers, List<ActorWorkload> others) {
+    super(cluster, run, 0);
+    this.random = cluster.scheduler.random();
+    this.tiers = tiers;
+    this.others = others;
+    this.lateContent = new byte[400 + random.nextInt(20_000)];
+    random.nextBytes(lateContent);
+  }
+
+  @Override
+  public void setUp(SimClient client) {}
+
+  @Override
+  protected List<Actor> actors(SimClient client, int index) {
+    return List.of();
+  }
+
+  @Override
+  public void settle(SimClient client) {}
+
+  /** Backs up and restores the masters. The cluster must then settle, and be checked again. */
+  public void restore(SimClient client) {
+    moveFor(client, 4 * SECOND);
+    lateFile = write(client, LATE_FILE, lateContent);
+    int backup = cluster.backUp();
+    List<Runnable> rollbacks = others.stream().map(ActorWorkload::onBackup).toList();
+    // A lost disk may have kept an upgrade from reaching the level of the confirmation.
+    boolean canConfirm = cluster.read(Counters::level).includes(FeatureLevel.V9);
+    boolean discards = canConfirm && random.nextBoolean();
+    boolean replacesOriginal = !canConfirm || random.nextInt(4) == 0;
+    TierWorkload lateTier =
+        random.nextInt(3) == 0 && tiers != null && !tiers.buckets().isEmpty() ? tiers : null;
+    diverge(client, discards, lateTier);
+
+    cluster.masters.forEach(SimNode::kill);
+    run.stepFor(SECOND, "the masters to stop");
+    cluster.restore(backup, 1L << 33, replacesOriginal);
+    rollbacks.forEach(Runnable::run);
+    if (!replacesOriginal) {
+      cluster.bucket.onChange(
+          key -> run.anomaly(key + " was changed before the restore was confirmed"));
+    }
+    cluster.masters.forEach(SimNode::start);
+    recover(client, lateTier);
+    cluster.bucket.onChange(key -> {});
+    if (discards || !replacesOriginal) {
+      run.await(
+          client
+              .session()
+              .change(id -> new TierChange.ConfirmRestore(id, discards), MasterReply.Deleted.class),
+          "the confirmation of the restore");
+      hitIf(discards, CoverageProbe.RESTORE_DISCARDED);
+    }
+    seal(client, LATE_FILE);
+  }
+
+  /** Makes the changes that the restore will undo. */
+  private void diverge(SimClient client, boolean losesFile, @Nullable TierWorkload lateTier) {
+    cluster.bucket.setFaults(Set.of(), 0);
+    if (random.nextBoolean()) {
+      change(client, id -> new FileChange.Concat(id, LATE_FILE, List.of(), true));
+    }
+    if (losesFile) {
+      write(client, LOST_FILE, lateContent);
+      change(client, id -> new FileChange.Concat(id, LOST_FILE, List.of(), true));
+    }
+    if (lateTier != null) {
+      cluster.bucket.setCredentials(
+          Stream.concat(lateTier.buckets().stream(), Stream.of(LATE_TIER)).toList());
+      lateTier.define(client, LATE_TIER);
+      lateTier.setPolicy(client, random.nextBoolean() ? LATE_FILE : "/", new Policy(LATE_TIER, 0));
+      run.stepFor(random.nextLong(16 * SECOND), "chunks to move to the new tier");
+    }
+    moveFor(client, 16 * SECOND);
+  }
+
+  /** Lets the restored masters find their chunks, and defines the tier that they lack. */
+  private void recover(SimClient client, @Nullable TierWorkload lateTier) {
+    if (random.nextInt(4) == 0) {
+      // The chunkservers then list their replicas before the bucket can be listed.
+      cluster.bucket.setFaults(Set.of(BucketFault.DOWN), 1);
+      run.stepFor(14 * SECOND, "the restored tails to be fenced");
+    }
+    moveFor(client, 6 * SECOND);
+    cluster.bucket.setFaults(Set.of(), 0);
+    if (lateTier != null) {
+      run.stepFor(25 * SECOND, "the restored tails to be sealed");
+      MasterReply.Tiers status =
+          run.await(
+              client.session().ask(new MasterRequest.ListTiers(), MasterReply.Tiers.class),
+              "the tiers");
+      hitIf(status.awaitedTiers().contains(LATE_TIER), CoverageProbe.RESTORE_WITHOUT_TIER);
+      lateTier.define(client, LATE_TIER);
+    }
+  }
+
+  private void hitIf(boolean reached, CoverageProbe probe) {
+    if (reached) {
+      cluster.coverage().counts().hit(probe);
+    }
+  }
+
+  /**
+   * Changes the policy of the root, and lets chunks move while servers crash and the bucket fails.
+   */
+  private void moveFor(SimClient client, long nanosMax) {
+    if (tiers != null) {
+      tiers.setPolicy(client, "/", tiers.anyPolicy());
+    }
+    for (int step = 0; step < 2; step++) {
+      run.stepFor(random.nextLong(nanosMax / 2), "chunks to move");
+      if (tiers != null && random.nextInt(3) == 0) {
+        tiers.changeFaults();
+      }
+      if (random.nextInt(4) == 0) {
+        List<? extends SimNode> nodes = random.nextBoolean() ? cluster.masters : cluster.servers;
+        SimNode node = nodes.get(random.nextInt(nodes.size()));
+        node.kill();
+        node.start();
+      }
+    }
+  }
+
+  @Override
+  public void check(SimClient client) {
+    if (lateFile != null && !Arrays.equals(read(client, lateFile), lateContent)) {
+      run.anomaly(
+          LATE_FILE
+              + " has other bytes than the "
+              + lateContent.length
+              + " that were acknowledged");
+    }
+  }
+
+  @Override
+  public void deleteAll(SimClient client) {
+    delete(client, LATE_FILE);
+  }
+}

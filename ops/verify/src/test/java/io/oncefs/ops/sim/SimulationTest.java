@@ -28,6 +28,11 @@ class SimulationTest {
   }
 
   @Test
+  void nothingIsLostWhereFeaturesMeet() throws InterruptedException {
+    run(Workload.SWARM, 8, 1);
+  }
+
+  @Test
   @Tag("long")
   void editedFilesMatchTheModel() throws InterruptedException {
     run(Workload.EDITS, 12, 1);
@@ -88,7 +93,8 @@ class SimulationTest {
         "FEED",
         "BANK_MIRROR",
         "EDITS_MIRROR",
-        "SHARED"
+        "SHARED",
+        "SWARM"
       })
   @EnabledIfSystemProperty(named = "oncefs.test.seeds", matches = "\\d+")
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
@@ -102,9 +108,14 @@ class SimulationTest {
 
   /** Most of a run with tiers is spent moving chunks, however few the edits are. */
   private static int operationsOf(Workload workload) {
-    return workload == null
-        ? OPERATIONS
-        : workload == Workload.TIERS || workload == Workload.CODES ? 10 : EDIT_OPERATIONS;
+    if (workload == null) {
+      return OPERATIONS;
+    }
+    return switch (workload) {
+      case TIERS, CODES -> 10;
+      case SWARM -> 30;
+      default -> EDIT_OPERATIONS;
+    };
   }
 
   private static Campaign run(Workload workload, int seeds, int repeated)

@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim.cluster;
 
 import io.oncefs.chunk.tier.BucketClient;
+import io.oncefs.chunk.tier.BucketClient.ObjectRefused;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.Tier;
@@ -31,6 +32,8 @@ public final class SimBucket implements BucketClient {
     LATE,
     /** A put succeeds, but stores a flipped bit, a part of the object, or nothing. */
     BAD_WRITE,
+    /** A get or a delete is refused, as if its object were archived or locked. */
+    REFUSED,
     /** A get returns a flipped bit, or nothing. */
     BAD_READ
   }
@@ -38,6 +41,7 @@ public final class SimBucket implements BucketClient {
   private final SimScheduler scheduler;
   private final NavigableMap<String, byte[]> objects = new TreeMap<>();
   private Set<BucketFault> faults = Set.of();
+  private Set<String> refused = Set.of();
   private double probability;
   private List<String> credentials = List.of();
   private int late;
@@ -53,6 +57,11 @@ public final class SimBucket implements BucketClient {
   public void setFaults(Set<BucketFault> kinds, double chance) {
     faults = kinds;
     probability = chance;
+  }
+
+  /** Refuses every get and delete of these objects, and of no others. */
+  public void refuse(Set<String> keys) {
+    refused = keys;
   }
 
   /** Returns the keys of all objects, with the prefix of their tier. */
@@ -105,6 +114,12 @@ public final class SimBucket implements BucketClient {
     }
   }
 
+  private void refuseIfDue(Tier tier, String key) throws ObjectRefused {
+    if (refused.contains(tier.prefix() + key) || hits(BucketFault.REFUSED)) {
+      throw new ObjectRefused("it is archived or locked");
+    }
+  }
+
   private void change(Runnable effect) throws IOException {
     failIf(BucketFault.DOWN);
     if (hits(BucketFault.LATE)) {
@@ -147,6 +162,7 @@ public final class SimBucket implements BucketClient {
   @Override
   public Slice get(Tier tier, String key, long offset, int length) throws IOException {
     failIf(BucketFault.DOWN);
+    refuseIfDue(tier, key);
     byte[] object = objects.get(tier.prefix() + key);
     if (object == null || offset >= object.length) {
       return Slice.EMPTY;
@@ -191,6 +207,7 @@ public final class SimBucket implements BucketClient {
   @Override
   public void delete(Tier tier, String key) throws IOException {
     onChange.accept(key);
+    refuseIfDue(tier, key);
     change(() -> objects.remove(tier.prefix() + key));
   }
 

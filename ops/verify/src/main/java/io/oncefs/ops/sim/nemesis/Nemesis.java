@@ -223,7 +223,7 @@ public final class Nemesis {
     if (rack.isEmpty() || now < nextRackOutageNanos) {
       return false;
     }
-    long downNanos = upTo(3 * LEASE_NANOS);
+    long downNanos = upTo(LEASE_NANOS) + (random.nextInt(4) == 0 ? 0 : 2 * LEASE_NANOS);
     nextRackOutageNanos = now + downNanos + upTo(2 * LEASE_NANOS);
     for (SimServer each : cluster.servers) {
       if (each.rack().equals(rack)) {

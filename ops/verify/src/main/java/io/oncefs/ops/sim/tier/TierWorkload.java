@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class TierWorkload extends ActorWorkload {
   private static final long SECOND = 1_000_000_000L;
   private static final String UNREAD_FILE = "/unread";
+  private static final String REFUSED_FILE = "/refused";
+  private static final String RECALLED_FILE = "/recalled";
 
   private final SplittableRandom random;
   private final Supplier<String> paths;
@@ -140,10 +142,15 @@ public final class TierWorkload extends ActorWorkload {
     return run.hasEnded();
   }
 
-  /** Stripes are written only seconds after their chunks, and must meet the faults too. */
+  /**
+   * Stripes are written only seconds after their chunks, and must meet the faults too. The outage
+   * of a rack needs more time to have an effect.
+   */
   @Override
   public long furtherFaultNanos() {
-    return buckets().equals(tiers) ? 0 : random.nextLong(4 * SECOND, 20 * SECOND);
+    return buckets().equals(tiers)
+        ? 0
+        : random.nextLong(4 * SECOND, (cluster.racks == 0 ? 20 : 40) * SECOND);
   }
 
   /** Changes policies and the faults of the bucket now and then. */
@@ -204,7 +211,41 @@ public final class TierWorkload extends ActorWorkload {
   public void deleteAll(SimClient client) {
     if (!buckets().isEmpty()) {
       readBadly(client);
+      if (random.nextInt(4) == 0) {
+        refuseOneObject(client);
+      }
     }
+  }
+
+  /** Returns a new file once its chunk has had the time to move to a bucket. */
+  private FileId writeCold(SimClient client, String path, byte[] content) {
+    FileId file = write(client, path, content);
+    setPolicy(client, path, new Policy(buckets().get(0), 0));
+    seal(client, path);
+    run.stepFor(10 * SECOND, path + " to move");
+    return file;
+  }
+
+  /**
+   * Checks that a chunk is recalled and its object deleted while the bucket refuses every call for
+   * the objects before it.
+   */
+  private void refuseOneObject(SimClient client) {
+    writeCold(client, REFUSED_FILE, new byte[1_000]);
+    Set<String> refused = Set.copyOf(cluster.bucket.keys());
+    writeCold(client, RECALLED_FILE, new byte[1_000]);
+    cluster.bucket.refuse(refused);
+    delete(client, REFUSED_FILE);
+    run.stepFor(20 * SECOND, "the refusals to be noticed");
+    setPolicy(client, RECALLED_FILE, new Policy(Tier.REPLICATED, 0));
+    for (int seconds = 0; !refused.containsAll(cluster.bucket.keys()) && seconds < 200; seconds++) {
+      run.stepFor(SECOND, RECALLED_FILE + " to move back");
+    }
+    if (!refused.containsAll(cluster.bucket.keys())) {
+      run.anomaly("refused objects keep " + RECALLED_FILE + " in the bucket");
+    }
+    cluster.bucket.refuse(Set.of());
+    delete(client, RECALLED_FILE);
   }
 
   /**
@@ -215,10 +256,7 @@ public final class TierWorkload extends ActorWorkload {
   private void readBadly(SimClient client) {
     byte[] content = new byte[1_000];
     random.nextBytes(content);
-    FileId file = write(client, UNREAD_FILE, content);
-    setPolicy(client, UNREAD_FILE, new Policy(buckets().get(0), 0));
-    seal(client, UNREAD_FILE);
-    run.stepFor(10 * SECOND, UNREAD_FILE + " to move");
+    FileId file = writeCold(client, UNREAD_FILE, content);
     FileReadSession reader = run.await(client.session().reader(file), "a reader");
     long beganNanos = cluster.scheduler.nowNanos();
     cluster.bucket.setFaults(Set.of(BucketFault.BAD_READ), 0.5);

@@ -65,6 +65,13 @@ final class Installation implements AutoCloseable {
     return work().resolve("oncefs/local");
   }
 
+  /** Unpacks the cluster that a release has written into the working directory. */
+  void unpackFixture(String release) throws Exception {
+    Files.copy(
+        Path.of("../compat/fixtures", release + ".tar.gz"), work().resolve("fixture.tar.gz"));
+    shell("tar -xzf fixture.tar.gz").ok();
+  }
+
   /** Runs a line of shell as the user, with the scripts on the PATH. */
   Result shell(String line) throws Exception {
     List<String> command = new ArrayList<>();

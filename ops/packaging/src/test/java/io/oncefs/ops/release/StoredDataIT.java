@@ -34,7 +34,6 @@ import io.oncefs.protocol.ReplicaLocation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -75,7 +74,7 @@ class StoredDataIT {
   @Test
   @Tag("full")
   void aKilledClusterStarts() throws Exception {
-    unpack(FORMAT_1);
+    installed.unpackFixture(FORMAT_1);
 
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
 
@@ -86,7 +85,7 @@ class StoredDataIT {
   @Test
   @Tag("full")
   void aMetadataBackupIsRestored() throws Exception {
-    unpack(FORMAT_1);
+    installed.unpackFixture(FORMAT_1);
 
     installed
         .shell(
@@ -104,7 +103,7 @@ class StoredDataIT {
   @Test
   @Tag("full")
   void everyFileOperationWorksOnTheData() throws Exception {
-    unpack(FORMAT_1);
+    installed.unpackFixture(FORMAT_1);
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
 
     try (OnceFs fs = OnceFs.connect(MASTERS)) {
@@ -176,7 +175,7 @@ class StoredDataIT {
   @Test
   @Tag("full")
   void aBackupKeepsSharedChunks() throws Exception {
-    unpack(FORMAT_1);
+    installed.unpackFixture(FORMAT_1);
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
     try (OnceFs fs = OnceFs.connect(MASTERS)) {
       fs.clone("/data/numbers", "/clone");
@@ -215,7 +214,7 @@ class StoredDataIT {
   /** Starts the cluster with a new CA, because the fixture contains no keys. */
   @Test
   void aKilledClusterOfFormat3Starts() throws Exception {
-    unpack(FORMAT_3);
+    installed.unpackFixture(FORMAT_3);
     installed
         .shell(
             """
@@ -263,12 +262,12 @@ class StoredDataIT {
             .toList());
   }
 
-  private static void assertPermissions(OnceFs fs) throws IOException {
+  static void assertPermissions(OnceFs fs) throws IOException {
     assertEquals(new FilePermissions("alice", "dev", 0750), fs.permissions("/team"));
     assertEquals(new FilePermissions("alice", "dev", 0600), fs.permissions("/team/finished"));
   }
 
-  private static void assertProperties(OnceFs fs) throws IOException {
+  static void assertProperties(OnceFs fs) throws IOException {
     FileInfo file = fs.stat("/team/finished");
     assertTrue(file.finished());
     assertEquals(Instant.parse("2020-01-01T00:00:00Z").toEpochMilli(), file.modifiedMillis());
@@ -284,7 +283,7 @@ class StoredDataIT {
   }
 
   /** The snapshot and the truncated clone share the chunks of {@code /data/numbers}. */
-  private static void assertSharedChunks(OnceFs fs) throws IOException {
+  static void assertSharedChunks(OnceFs fs) throws IOException {
     assertEquals(List.of("/monday"), fs.snapshots().stream().map(SnapshotInfo::path).toList());
     assertEquals(lines(1, 2_000), text(fs, "/monday/shared"));
     assertThrows(ReadOnly.class, () -> fs.create("/monday/new"));
@@ -293,7 +292,7 @@ class StoredDataIT {
     assertEquals(lines(1_001, 1_501), text(fs, "/team/shared"));
   }
 
-  private static void assertTransactions(OnceFs fs) throws IOException {
+  static void assertTransactions(OnceFs fs) throws IOException {
     try (Transaction again = fs.transaction("shop", 1)) {
       again.append("/shop/orders", line(1));
       assertTrue(again.commit().duplicate());
@@ -316,7 +315,7 @@ class StoredDataIT {
   }
 
   /** Checks everything from which the sink resumes. SinkTaskTest resumes from such a directory. */
-  private static void assertSinkDirectory(OnceFs fs) throws IOException {
+  static void assertSinkDirectory(OnceFs fs) throws IOException {
     String directory = "/kafka/orders/0";
     assertEquals("orders", attribute(fs, directory, "kafka.connector"));
     assertEquals("0", attribute(fs, directory, "kafka.start-offset"));
@@ -385,20 +384,14 @@ class StoredDataIT {
         : ((Refused) reply).code() == Refused.Code.NOT_HERE;
   }
 
-  private static String text(OnceFs fs, String path) throws IOException {
+  static String text(OnceFs fs, String path) throws IOException {
     try (InputStream in = fs.open(path)) {
       return new String(in.readAllBytes(), UTF_8);
     }
   }
 
-  private static byte[] line(int number) {
+  static byte[] line(int number) {
     return lines(number, number).getBytes(UTF_8);
-  }
-
-  private void unpack(String release) throws Exception {
-    Path fixture = Path.of("../compat/fixtures", release + ".tar.gz");
-    Files.copy(fixture, installed.work().resolve("fixture.tar.gz"));
-    installed.shell("tar -xzf fixture.tar.gz").ok();
   }
 
   private void assertContents() throws Exception {
@@ -426,7 +419,7 @@ class StoredDataIT {
     return new ObjectMapper().readTree(installed.shell(line.formatted(event, event)).ok());
   }
 
-  private static String lines(int first, int last) {
+  static String lines(int first, int last) {
     return IntStream.rangeClosed(first, last).mapToObj("%0100d\n"::formatted).collect(joining());
   }
 }

@@ -21,7 +21,7 @@
       <artifactId>oncefs-ratis-master</artifactId>
     </dependency>
     <dependency>
-      <!-- For the buckets of tiers, over the JDK's HTTP connections. -->
+      <!-- For the buckets of tiers. -->
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
       <version>${aws-sdk.version}</version>
@@ -30,15 +30,12 @@
           <groupId>software.amazon.awssdk</groupId>
           <artifactId>netty-nio-client</artifactId>
         </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
+      <!-- The JDK's connections cannot abort an upload over TLS that the store has stopped reading. -->
       <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
+      <artifactId>apache5-client</artifactId>
       <version>${aws-sdk.version}</version>
     </dependency>
     <dependency>

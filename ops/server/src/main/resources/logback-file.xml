@@ -19,6 +19,9 @@
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <!-- At lower levels, these log the signed requests to buckets. -->
+  <logger name="org.apache.hc" level="WARN"/>
+  <logger name="software.amazon.awssdk" level="WARN"/>
   <logger name="org.eclipse.jetty" level="WARN"/>
   <logger name="org.gaul.s3proxy" level="WARN"/>
   <root level="${oncefs.log.level:-INFO}">

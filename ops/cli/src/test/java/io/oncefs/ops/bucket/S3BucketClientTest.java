@@ -21,9 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -176,6 +179,21 @@ class S3BucketClientTest {
         String message = assertThrows(IOException.class, call).getMessage();
         assertTrue(message.endsWith("timed out"), message);
       }
+    }
+  }
+
+  /** The upload is larger than the buffers of the connection, so its writer blocks. */
+  @Test
+  @Tag("long")
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void anUploadOverTlsTimesOutWhenTheStoreStopsReading() throws Exception {
+    try (StalledTlsStore stalled = new StalledTlsStore(directory);
+        S3BucketClient impatient = client(Duration.ofSeconds(1))) {
+      Tier secure = new Tier("archive", stalled.endpoint(), "us-east-1", FakeS3.BUCKET, "", 1);
+      BucketClient.Content content = BucketClient.Content.of(Slice.of(new byte[4 << 20]));
+      String message =
+          assertThrows(IOException.class, () -> impatient.put(secure, "key", content)).getMessage();
+      assertEquals("an upload timed out", message);
     }
   }
 

@@ -311,9 +311,14 @@ class FilePropertiesTest {
     List<ChunkInfo> bySize = chunks(CLUSTER, "/retained/size");
     List<ChunkInfo> expiring = new ArrayList<>(bySize.subList(0, 2));
     expiring.addAll(chunks(CLUSTER, "/retained/age"));
-    // A new chunk may have fewer than three replicas.
+    // A chunk is opened on two servers while the third is busy, and must be on all that it names.
     for (ChunkInfo each : expiring) {
-      assertTrue(replicasOnDisk(CLUSTER, List.of(each)) > 0, each.toString());
+      eventually(
+          () ->
+              assertEquals(
+                  each.description().replicas().size(),
+                  replicasOnDisk(CLUSTER, List.of(each)),
+                  each.toString()));
     }
 
     fs.setRetention("/retained/size", Retention.ofBytes(CHUNK));

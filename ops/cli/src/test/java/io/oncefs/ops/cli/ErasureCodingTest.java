@@ -8,19 +8,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
+import io.oncefs.client.FileSettings;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,8 +91,8 @@ class ErasureCodingTest {
       }
       refuseBadPolicies(fs);
       code(fs);
+      codeAgainWhatCannotBeRebuilt(fs);
       loseTwoServers(fs);
-
       exits(0, "policy clear /logs");
       until(() -> isIn("replicated", fs));
       exits(0, "tier rm 3+2");
@@ -121,6 +130,46 @@ class ErasureCodingTest {
                 exits(0, "chunk inspect " + chunk + " -o json").json().findValuesAsText("address"))
             .size());
     exits(0, "fsck /");
+  }
+
+  /** Damages three fragments at different offsets, so that none has three intact others. */
+  private void codeAgainWhatCannotBeRebuilt(OnceFs fs) throws IOException {
+    String path = "/logs/worn";
+    byte[] content = new byte[6 << 20];
+    new SplittableRandom(0).nextBytes(content);
+    fs.newFile(path)
+        .settings(new FileSettings(0, 0, 8 << 20))
+        .put(new ByteArrayInputStream(content));
+    until(
+        () ->
+            fs.locations(path, 0, 1).get(0).tier().equals("3+2")
+                && run("fsck " + path).exit() == 0);
+    List<Path> fragments;
+    try (Stream<Path> files = Files.walk(directory)) {
+      fragments =
+          files
+              .filter(
+                  each ->
+                      each.toString().endsWith(".bytes")
+                          && each.toFile().length() > content.length / 3
+                          && each.toFile().length() < content.length)
+              .sorted(Comparator.comparing(Path::getFileName))
+              .toList();
+    }
+    assertEquals(5, fragments.size(), fragments.toString());
+    for (int i = 0; i < 3; i++) {
+      try (FileChannel file = FileChannel.open(fragments.get(i), StandardOpenOption.WRITE)) {
+        file.write(ByteBuffer.wrap(new byte[64]), 200_000 + i * 600_000L);
+        file.force(true);
+      }
+    }
+    assertTrue(run("fsck " + path + " --repair").out().contains("fragment 2: "));
+    until(() -> fragments.stream().noneMatch(Files::exists) && run("fsck " + path).exit() == 0);
+    try (InputStream in = fs.open(path)) {
+      assertArrayEquals(content, in.readAllBytes());
+    }
+    fs.delete(path, false);
+    fs.emptyTrash(path);
   }
 
   private void loseTwoServers(OnceFs fs) throws IOException {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Simulates chunkservers whose state the test sets, and records their requests. */
 public final class FakeServers implements ChunkCalls {
@@ -37,6 +38,9 @@ public final class FakeServers implements ChunkCalls {
   private final Set<StoreId> stateCorrupt = new HashSet<>();
   private final Set<StoreId> busy = new HashSet<>();
   private long verifyNanos;
+
+  /** Answers the tasks in tiers. */
+  public Function<ChunkRequest.TierTask, ChunkReply> tierTasks = task -> new ChunkReply.Done();
 
   /** The tiers that every chunkserver has credentials for. */
   List<String> tierCredentials = List.of();
@@ -214,7 +218,9 @@ public final class FakeServers implements ChunkCalls {
     } else if (request instanceof ChunkRequest.Sealed && refusingSeals.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.UNAVAILABLE, 0, "starting");
     }
-    if (request instanceof ChunkRequest.ListTierCredentials) {
+    if (request instanceof ChunkRequest.TierTask task) {
+      reply = tierTasks.apply(task);
+    } else if (request instanceof ChunkRequest.ListTierCredentials) {
       reply = new ChunkReply.Texts(tierCredentials);
     } else if (request instanceof ChunkRequest.FindRecords) {
       reply = new ChunkReply.FoundRecords(List.of(), true, false, 0);

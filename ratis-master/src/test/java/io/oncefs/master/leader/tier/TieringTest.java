@@ -1,0 +1,186 @@
+package io.oncefs.master.leader.tier;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.service.FakeQuorum;
+import io.oncefs.master.service.MasterCluster;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileProperties.Policy;
+import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.TierChange;
+import io.oncefs.protocol.TierStatus;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the leader's work on a tier, in virtual time. */
+class TieringTest {
+  private static final Tier TIER = new Tier("archive", "", "region", "bucket", "", 1);
+
+  /** Long enough for a few scans, and for the retries of a failing tier. */
+  private static final long SETTLE_MILLIS = 40_000;
+
+  private final MasterCluster cluster = new MasterCluster();
+  private final FakeBucket bucket = new FakeBucket();
+
+  @BeforeEach
+  void everythingMovesToOneTier() {
+    cluster.servers.tierTasks = bucket::run;
+    for (int i = 1; i <= 3; i++) {
+      cluster.startServer(i, 1);
+    }
+    change(new TierChange.SetTier(cluster.freshRequest(), TIER));
+    setPolicy("/", TIER.name());
+  }
+
+  private void change(MasterRequest.Change change) {
+    MasterReply reply = cluster.ask(cluster.leader(), change);
+    assertFalse(reply instanceof MasterReply.Failed, reply.toString());
+  }
+
+  private void setPolicy(String path, String tier) {
+    change(new FileChange.SetPolicy(cluster.freshRequest(), path, new Policy(tier, 0)));
+  }
+
+  /** Writes a finished file of one chunk, and gives it the time to move. */
+  private ChunkInfo write(String path) {
+    ChunkInfo chunk = cluster.tailAt(path, 7);
+    cluster.runUntil(cluster.seal(chunk, SealReason.REQUESTED, false)::isDone);
+    change(new FileChange.Concat(cluster.freshRequest(), path, List.of(), true));
+    cluster.advance(SETTLE_MILLIS);
+    return chunk;
+  }
+
+  private void delete(String path) {
+    change(new MasterRequest.Delete(cluster.freshRequest(), path, false));
+    cluster.advance(SETTLE_MILLIS);
+  }
+
+  private boolean isCold(ChunkInfo chunk) {
+    return cluster.describe(chunk).tier().equals(TIER.name());
+  }
+
+  private MasterReply.Tiers tiers() {
+    return cluster.ask(cluster.leader(), new MasterRequest.ListTiers(), MasterReply.Tiers.class);
+  }
+
+  private TierStatus status() {
+    return tiers().tiers().get(0);
+  }
+
+  private List<ChunkId> chunksInBucket() {
+    return bucket.objects.stream().map(ImageId::chunk).toList();
+  }
+
+  private static ChunkId id(ChunkInfo chunk) {
+    return chunk.description().chunk();
+  }
+
+  @Test
+  void aChunkStaysReplicatedUntilItsUploadCanBeReadBack() {
+    bucket.losesUploads = true;
+    ChunkInfo chunk = write("/f");
+    assertFalse(isCold(chunk));
+    assertTrue(status().error().contains("is missing"), status().error());
+
+    bucket.losesUploads = false;
+    cluster.advance(SETTLE_MILLIS);
+    assertTrue(isCold(chunk));
+    assertEquals(List.of(id(chunk)), chunksInBucket());
+    assertEquals("", status().error());
+  }
+
+  @Test
+  void anOutageOfTheBucketDoesNotCountAsDamage() {
+    write("/f");
+    bucket.down = true;
+    cluster.advance(3 * SETTLE_MILLIS);
+    assertTrue(status().error().contains("it is down"), status().error());
+    assertEquals(0, status().damaged());
+  }
+
+  @Test
+  void aMissingObjectIsReportedUntilItReturns() {
+    write("/f");
+    ImageId object = bucket.objects.pollFirst();
+    cluster.advance(2 * SETTLE_MILLIS);
+    assertEquals(1, status().damaged());
+    assertEquals(object.name() + " is missing", status().damage());
+
+    bucket.objects.add(object);
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(List.of(0L, ""), List.of(status().damaged(), status().damage()));
+  }
+
+  @Test
+  void anArchivedObjectIsNamedAndIsNotRecalled() {
+    write("/first");
+    ChunkInfo archived = write("/archived");
+    bucket.refused.add(bucket.objects.last());
+    setPolicy("/archived", Tier.REPLICATED);
+    cluster.advance(SETTLE_MILLIS);
+    assertTrue(isCold(archived));
+    assertEquals(bucket.objects.last().name() + " is archived", status().damage());
+    assertEquals(0, cluster.nodes.get(0).status().counts().arrivingCopies());
+    assertEquals("", status().error(), "the tier itself works");
+  }
+
+  @Test
+  void aLockedObjectIsDeletedLast() {
+    ChunkInfo locked = write("/locked");
+    bucket.refused.addAll(bucket.objects);
+    write("/later");
+    delete("/locked");
+    delete("/later");
+    assertEquals(List.of(id(locked)), chunksInBucket());
+    assertEquals("refused", status().refusedDeletion());
+
+    bucket.refused.clear();
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(List.of(), chunksInBucket());
+    assertEquals("", status().refusedDeletion());
+  }
+
+  @Test
+  void restoredMastersChangeTheBucketOnlyAfterTheConfirmation() {
+    write("/old");
+    cluster.members.forEach(FakeQuorum.Member::restore);
+    cluster.lead(2);
+    bucket.changes.clear();
+
+    change(new TierChange.SetTier(cluster.freshRequest(), TIER));
+    ChunkInfo fresh = write("/new");
+    delete("/old");
+    assertEquals(List.of(), bucket.changes);
+    assertTrue(tiers().hasPausedBuckets());
+
+    change(new TierChange.ConfirmRestore(cluster.freshRequest(), false));
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(List.of(id(fresh)), chunksInBucket());
+    assertFalse(tiers().hasPausedBuckets());
+  }
+
+  @Test
+  void anObjectOfTheLostMastersStaysUntilItIsDiscarded() {
+    ImageId lost = new ImageId(new ChunkId(500), 500);
+    cluster.members.forEach(FakeQuorum.Member::restore);
+    bucket.objects.add(lost);
+    cluster.lead(2);
+    change(new TierChange.ConfirmRestore(cluster.freshRequest(), false));
+    cluster.advance(2 * SETTLE_MILLIS);
+    assertEquals(Set.of(lost), bucket.objects);
+
+    change(new TierChange.ConfirmRestore(cluster.freshRequest(), true));
+    cluster.advance(5_000);
+    assertEquals(Set.of(), bucket.objects);
+  }
+}

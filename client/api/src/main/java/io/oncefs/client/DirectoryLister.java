@@ -96,7 +96,7 @@ final class DirectoryLister {
 
   static FileInfo info(FileStatus status, FileLengthLookup.Measured measured) {
     return info(
-        status,
+        status.with(measured.layout().revisions()),
         measured.length(),
         true,
         measured.layout().firstOffset(),
@@ -122,6 +122,7 @@ final class DirectoryLister {
         status.file().value(),
         firstOffset,
         !status.directory() && status.access() != Access.WRITABLE,
-        status.access() == Access.SNAPSHOT);
+        status.access() == Access.SNAPSHOT,
+        FileRevisions.of(status.revisions()));
   }
 }

@@ -26,6 +26,7 @@ package io.oncefs.client;
  * @param finished whether the file can never grow, because it is {@linkplain OnceFs#finish(String)
  *     final} or in a snapshot
  * @param inSnapshot whether it is a snapshot or part of one, and so is read-only
+ * @param revisions tell whether the bytes before an offset are still the same as earlier
  */
 public record FileInfo(
     String path,
@@ -42,7 +43,44 @@ public record FileInfo(
     long id,
     long firstOffset,
     boolean finished,
-    boolean inSnapshot) {
+    boolean inSnapshot,
+    FileRevisions revisions) {
+  /** Creates the status of a directory, or of a file that is entirely in revision 0. */
+  public FileInfo(
+      String path,
+      boolean directory,
+      long length,
+      boolean lengthExact,
+      boolean open,
+      long chunks,
+      long createdMillis,
+      long modifiedMillis,
+      int replication,
+      int minimumReplicas,
+      long chunkBytes,
+      long id,
+      long firstOffset,
+      boolean finished,
+      boolean inSnapshot) {
+    this(
+        path,
+        directory,
+        length,
+        lengthExact,
+        open,
+        chunks,
+        createdMillis,
+        modifiedMillis,
+        replication,
+        minimumReplicas,
+        chunkBytes,
+        id,
+        firstOffset,
+        finished,
+        inSnapshot,
+        FileRevisions.NONE);
+  }
+
   /** Creates the status of an untrimmed, writable file or directory, with the id 0. */
   public FileInfo(
       String path,

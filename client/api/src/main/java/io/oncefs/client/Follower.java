@@ -18,8 +18,14 @@ public final class Follower implements AutoCloseable {
    *
    * @param bytes empty only at the end of a finished file
    * @param truncations how often the file was truncated before it had these bytes
+   * @param revisions those of the file, up to the end of these bytes
    */
-  public record Batch(ByteBuffer bytes, long truncations) {}
+  public record Batch(ByteBuffer bytes, long truncations, FileRevisions revisions) {
+    /** Creates a batch of a file that is entirely in revision 0. */
+    public Batch(ByteBuffer bytes, long truncations) {
+      this(bytes, truncations, FileRevisions.NONE);
+    }
+  }
 
   private final TailSession file;
 
@@ -43,7 +49,8 @@ public final class Follower implements AutoCloseable {
               }
               ByteBuffer bytes = ByteBuffer.allocate(slices.stream().mapToInt(Slice::length).sum());
               slices.forEach(each -> bytes.put(each.buffer()));
-              return new Batch(bytes.flip(), file.truncations());
+              return new Batch(
+                  bytes.flip(), file.truncations(), FileRevisions.of(file.revisions()));
             },
             executor);
   }

@@ -123,7 +123,8 @@ public final class ReadChannel implements SeekableByteChannel {
 
   /**
    * Returns the current range of the file. A reader that stores an offset together with {@link
-   * Range#truncations} can later tell whether the bytes before that offset are still the same.
+   * Range#truncations} can later tell whether a truncation has changed the bytes before that
+   * offset. The {@linkplain #revisions revisions} also reveal a restore of the masters.
    *
    * @param truncationsSeen the {@link Range#truncations} of an earlier result, or 0
    */
@@ -135,6 +136,14 @@ public final class ReadChannel implements SeekableByteChannel {
         length,
         file.reportedTruncations(),
         Math.min(length, file.unchangedSince(truncationsSeen)));
+  }
+
+  /**
+   * Returns the revisions of the bytes that this channel reads, as of the last {@link #size} or
+   * {@link #range}. One of those must have been called.
+   */
+  public FileRevisions revisions() {
+    return FileRevisions.of(file.revisions());
   }
 
   /**

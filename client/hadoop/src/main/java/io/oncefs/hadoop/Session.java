@@ -122,7 +122,12 @@ final class Session implements Closeable {
   /** Returns a file's etag. The modification time is left out if it may be an estimate. */
   String etag(FileInfo info) throws IOException {
     boolean withTime = !info.open() || hasStableTimes();
-    return info.id() + "-" + info.length() + (withTime ? "-" + info.modifiedMillis() : "");
+    long revision = info.revisions().at(info.length());
+    return info.id()
+        + "-"
+        + info.length()
+        + (withTime ? "-" + info.modifiedMillis() : "")
+        + (revision == 0 ? "" : "-r" + revision);
   }
 
   /** A plaintext cluster records no owners. Hadoop checks them, so it gets the current user. */

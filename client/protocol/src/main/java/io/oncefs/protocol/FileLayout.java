@@ -19,7 +19,18 @@ public record FileLayout(
     long sealedLength,
     boolean finished,
     Truncations truncations,
-    @Nullable ChunkInfo lastChunk) {
+    @Nullable ChunkInfo lastChunk,
+    Revisions revisions) {
+  /** Creates the layout of a file without revisions. */
+  public FileLayout(
+      long firstOffset,
+      long sealedLength,
+      boolean finished,
+      Truncations truncations,
+      @Nullable ChunkInfo lastChunk) {
+    this(firstOffset, sealedLength, finished, truncations, lastChunk, Revisions.NONE);
+  }
+
   /** The layout of a file that was only appended to, and ends with this chunk or is empty. */
   public static FileLayout endingWith(@Nullable ChunkInfo last) {
     return new FileLayout(0, last == null ? 0 : last.end(), false, Truncations.NONE, last);
@@ -82,6 +93,6 @@ public record FileLayout(
   public record Cut(long number, long length) {}
 
   public FileLayout withLastChunk(ChunkInfo chunk) {
-    return new FileLayout(firstOffset, sealedLength, finished, truncations, chunk);
+    return new FileLayout(firstOffset, sealedLength, finished, truncations, chunk, revisions);
   }
 }

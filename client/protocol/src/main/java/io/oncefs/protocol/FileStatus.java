@@ -23,7 +23,36 @@ public record FileStatus(
     long modifiedMillis,
     FileOptions options,
     long firstOffset,
-    Access access) {
+    Access access,
+    Revisions revisions) {
+  /** Creates the status of a file without revisions. */
+  public FileStatus(
+      String path,
+      FileId file,
+      boolean directory,
+      long sealedLength,
+      boolean openTail,
+      long chunks,
+      long createdMillis,
+      long modifiedMillis,
+      FileOptions options,
+      long firstOffset,
+      Access access) {
+    this(
+        path,
+        file,
+        directory,
+        sealedLength,
+        openTail,
+        chunks,
+        createdMillis,
+        modifiedMillis,
+        options,
+        firstOffset,
+        access,
+        Revisions.NONE);
+  }
+
   /** Creates the status of a directory, or of a file that was only appended to. */
   public FileStatus(
       String path,
@@ -47,6 +76,24 @@ public record FileStatus(
         options,
         0,
         Access.WRITABLE);
+  }
+
+  public FileStatus with(Revisions newRevisions) {
+    return newRevisions.equals(revisions)
+        ? this
+        : new FileStatus(
+            path,
+            file,
+            directory,
+            sealedLength,
+            openTail,
+            chunks,
+            createdMillis,
+            modifiedMillis,
+            options,
+            firstOffset,
+            access,
+            newRevisions);
   }
 
   /** Says whether a file or directory can be changed. */

@@ -30,6 +30,7 @@ import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.Revisions;
 import io.oncefs.protocol.Tally;
 import java.util.List;
 
@@ -38,6 +39,8 @@ final class SampleFileMessages {
   private static final RequestId ID = SampleValues.REQUEST;
   private static final List<Attribute> ATTRIBUTES =
       List.of(new Attribute("empty", Slice.EMPTY), new Attribute("\u00e9", SampleValues.WINDOW));
+  private static final Revisions REVISIONS =
+      new Revisions(List.of(new Revisions.Entry(1, 0), new Revisions.Entry(1L << 50, 5)), true);
   static final FileStatus TRIMMED =
       new FileStatus(
           "/f",
@@ -50,7 +53,8 @@ final class SampleFileMessages {
           3,
           SampleValues.OPTIONS,
           4,
-          Access.FINISHED);
+          Access.FINISHED,
+          REVISIONS);
 
   private SampleFileMessages() {}
 
@@ -102,7 +106,8 @@ final class SampleFileMessages {
         new MasterReply.Chunks(
             List.of(part),
             true,
-            new FileLayout(1, 40, true, Truncations.NONE.then(5).then(7), SampleValues.SEALED)),
+            new FileLayout(
+                1, 40, true, Truncations.NONE.then(5).then(7), SampleValues.SEALED, REVISIONS)),
         new MasterReply.Chunks(
             List.of(), true, new FileLayout(0, 0, false, Truncations.NONE, null)),
         new MasterReply.Page(List.of(SampleValues.STATUS, TRIMMED), true),

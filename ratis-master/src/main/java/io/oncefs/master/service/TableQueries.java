@@ -14,6 +14,7 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
 import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.namespace.RevisionIndex;
 import io.oncefs.master.core.namespace.Trash;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -91,7 +92,9 @@ final class TableQueries {
   MasterReply answer(RowSource rows, MasterRequest.Query query) {
     if (query instanceof MasterRequest.Stat stat) {
       return atPath(
-          rows, stat.path(), row -> new MasterReply.Status(FileTree.status(stat.path(), row)));
+          rows,
+          stat.path(),
+          row -> new MasterReply.Status(new RevisionIndex(rows).status(stat.path(), row)));
     } else if (query instanceof MasterRequest.StatFile stat) {
       return statFile(rows, stat);
     } else if (query instanceof MasterRequest.ListDirectory list) {
@@ -122,7 +125,8 @@ final class TableQueries {
           get.path(),
           row ->
               new MasterReply.Properties(
-                  FileTree.status(get.path(), row), new PropertyIndex(rows).of(row)));
+                  new RevisionIndex(rows).status(get.path(), row),
+                  new PropertyIndex(rows).of(row)));
     } else if (query instanceof MasterRequest.GetPermission get) {
       return atPath(
           rows, get.path(), row -> new MasterReply.Permissions(new PermissionIndex(rows).of(row)));
@@ -192,7 +196,7 @@ final class TableQueries {
     FileRow row = tree.row(request.file());
     return path == null || row == null
         ? noSuchFile(request.file())
-        : new MasterReply.Status(FileTree.status(path, row));
+        : new MasterReply.Status(new RevisionIndex(rows).status(path, row));
   }
 
   private MasterReply listDirectory(RowSource rows, MasterRequest.ListDirectory request) {
@@ -200,19 +204,24 @@ final class TableQueries {
         request.startAfter().isEmpty() ? null : FilePath.problemWith("/" + request.startAfter());
     return problem != null
         ? new Failed(Code.INVALID, problem)
-        : atPath(rows, request.path(), row -> listDirectory(new FileTree(rows), row, request));
+        : atPath(rows, request.path(), row -> listDirectory(rows, row, request));
   }
 
   private MasterReply listDirectory(
-      FileTree tree, FileRow directory, MasterRequest.ListDirectory request) {
+      RowSource rows, FileRow directory, MasterRequest.ListDirectory request) {
     if (!directory.directory()) {
       return new Failed(Code.NOT_A_DIRECTORY, request.path() + " is a file, not a directory");
     }
     int max = page(request.max());
-    List<FileRow> children = listings.children(tree, directory, request.startAfter(), max + 1);
+    List<FileRow> children =
+        listings.children(new FileTree(rows), directory, request.startAfter(), max + 1);
     String prefix = request.path().equals("/") ? "/" : request.path() + "/";
+    RevisionIndex revisions = new RevisionIndex(rows);
     List<FileStatus> entries =
-        children.stream().limit(max).map(row -> FileTree.status(prefix + row.name(), row)).toList();
+        children.stream()
+            .limit(max)
+            .map(row -> revisions.status(prefix + row.name(), row))
+            .toList();
     return new MasterReply.Page(entries, children.size() <= max);
   }
 

@@ -89,8 +89,13 @@ public final class Fixture {
 
   /** Applies the step of a metadata restore, as the first master of a new quorum does. */
   public void restore() {
+    restore(1_000);
+  }
+
+  /** Restores with ids from a floor on, which a real restore takes from the clock. */
+  public void restore(long floor) {
     log.add(new byte[0]);
-    tables.apply(new AppliedPosition(1, log.size()), () -> state.skipIdsAfterRestore(1_000));
+    tables.apply(new AppliedPosition(1, log.size()), () -> state.skipIdsAfterRestore(floor));
   }
 
   public <T> T read(Function<RowSource, T> body) {

@@ -13,6 +13,7 @@ import io.oncefs.protocol.FileLayout.Truncations;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.Revisions;
 import io.oncefs.protocol.ServerInfo;
 import io.oncefs.wire.proto.ChunkInfoProto;
 import io.oncefs.wire.proto.CutProto;
@@ -21,6 +22,7 @@ import io.oncefs.wire.proto.FileExtentProto;
 import io.oncefs.wire.proto.FileLayoutProto;
 import io.oncefs.wire.proto.FileOptionsProto;
 import io.oncefs.wire.proto.FileStatusProto;
+import io.oncefs.wire.proto.RevisionsProto;
 import io.oncefs.wire.proto.ServerDutyProto;
 import io.oncefs.wire.proto.ServerInfoProto;
 
@@ -56,19 +58,23 @@ final class FileCodec {
   }
 
   static FileStatusProto write(FileStatus status) {
-    return FileStatusProto.newBuilder()
-        .setPath(status.path())
-        .setFile(status.file().value())
-        .setDirectory(status.directory())
-        .setSealedLength(status.sealedLength())
-        .setOpenTail(status.openTail())
-        .setChunks(status.chunks())
-        .setCreatedMillis(status.createdMillis())
-        .setModifiedMillis(status.modifiedMillis())
-        .setOptions(write(status.options()))
-        .setFirstOffset(status.firstOffset())
-        .setAccess(write(status.access()))
-        .build();
+    FileStatusProto.Builder message =
+        FileStatusProto.newBuilder()
+            .setPath(status.path())
+            .setFile(status.file().value())
+            .setDirectory(status.directory())
+            .setSealedLength(status.sealedLength())
+            .setOpenTail(status.openTail())
+            .setChunks(status.chunks())
+            .setCreatedMillis(status.createdMillis())
+            .setModifiedMillis(status.modifiedMillis())
+            .setOptions(write(status.options()))
+            .setFirstOffset(status.firstOffset())
+            .setAccess(write(status.access()));
+    if (!status.revisions().equals(Revisions.NONE)) {
+      message.setRevisions(write(status.revisions()));
+    }
+    return message.build();
   }
 
   static FileStatus read(FileStatusProto status) {
@@ -83,7 +89,33 @@ final class FileCodec {
         status.getModifiedMillis(),
         read(status.getOptions()),
         FieldChecks.notNegative("status.first_offset", status.getFirstOffset()),
-        read(status.getAccess()));
+        read(status.getAccess()),
+        read(status.getRevisions()));
+  }
+
+  static RevisionsProto write(Revisions revisions) {
+    RevisionsProto.Builder message = RevisionsProto.newBuilder().setPending(revisions.pending());
+    for (Revisions.Entry each : revisions.entries()) {
+      message.addEntriesBuilder().setNumber(each.number()).setStart(each.start());
+    }
+    return message.build();
+  }
+
+  static Revisions read(RevisionsProto revisions) {
+    if (revisions.getEntriesCount() == 0 && !revisions.getPending()) {
+      return Revisions.NONE;
+    }
+    return new Revisions(
+        FieldChecks.list(
+            0,
+            Revisions.ENTRIES_MAX,
+            "revisions",
+            revisions.getEntriesList(),
+            each ->
+                new Revisions.Entry(
+                    FieldChecks.notNegative("revision.number", each.getNumber()),
+                    FieldChecks.notNegative("revision.start", each.getStart()))),
+        revisions.getPending());
   }
 
   static FileAccessProto write(Access access) {
@@ -107,6 +139,9 @@ final class FileCodec {
     for (Cut cut : layout.truncations().cuts()) {
       message.addCuts(CutProto.newBuilder().setNumber(cut.number()).setLength(cut.length()));
     }
+    if (!layout.revisions().equals(Revisions.NONE)) {
+      message.setRevisions(write(layout.revisions()));
+    }
     ChunkInfo last = layout.lastChunk();
     if (last != null) {
       message.setLastChunk(write(last));
@@ -128,7 +163,8 @@ final class FileCodec {
                 cut ->
                     new Cut(
                         cut.getNumber(), FieldChecks.notNegative("cut.length", cut.getLength())))),
-        layout.hasLastChunk() ? read(layout.getLastChunk()) : null);
+        layout.hasLastChunk() ? read(layout.getLastChunk()) : null,
+        read(layout.getRevisions()));
   }
 
   private static ChunkInfo.Extent read(FileExtentProto extent) {

@@ -6,6 +6,7 @@ import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Page;
+import io.oncefs.protocol.Revisions;
 import io.oncefs.wire.proto.ListingReply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +51,9 @@ final class ListingCodec {
                       .addFirstOffsets(each.firstOffset())
                       .addAccesses(FileCodec.write(each.access())));
     }
+    if (page.entries().stream().anyMatch(each -> !each.revisions().equals(Revisions.NONE))) {
+      page.entries().forEach(each -> columns.addRevisions(FileCodec.write(each.revisions())));
+    }
     return columns.build();
   }
 
@@ -77,7 +81,10 @@ final class ListingCodec {
               plain
                   ? 0
                   : FieldChecks.notNegative("listing.first_offsets", columns.getFirstOffsets(i)),
-              plain ? Access.WRITABLE : FileCodec.read(columns.getAccesses(i))));
+              plain ? Access.WRITABLE : FileCodec.read(columns.getAccesses(i)),
+              columns.getRevisionsCount() == 0
+                  ? Revisions.NONE
+                  : FileCodec.read(columns.getRevisions(i))));
     }
     return new Page(entries, columns.getComplete());
   }
@@ -94,7 +101,8 @@ final class ListingCodec {
             columns.getModifiedMillisCount(),
             columns.getOptionsCount(),
             columns.getFirstOffsetsCount() == 0 ? count : columns.getFirstOffsetsCount(),
-            columns.getFirstOffsetsCount() == 0 ? count : columns.getAccessesCount())
+            columns.getFirstOffsetsCount() == 0 ? count : columns.getAccessesCount(),
+            columns.getRevisionsCount() == 0 ? count : columns.getRevisionsCount())
         .forEach(
             length -> FieldChecks.within(count, count, "length of a listing's column", length));
     return count;

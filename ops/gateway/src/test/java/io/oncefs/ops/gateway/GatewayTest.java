@@ -268,6 +268,36 @@ class GatewayTest {
   }
 
   @Test
+  void aSmallFileThatIsRewrittenToTheSameLengthGetsAnotherEtag() throws Exception {
+    String path = "/bucket/rewritten";
+    List<String> etags = new ArrayList<>(List.of(put("rewritten", "aaaa")));
+    long modified = fs.stat(path).modifiedMillis();
+    for (String text : List.of("bb", "cc")) {
+      fs.truncate(path, 2);
+      CLUSTER.write(path, text);
+      fs.setModifiedTime(path, modified);
+      for (String old : etags) {
+        assertEquals("412 PreconditionFailed", signed("GET", path, "", "if-match", old));
+        assertEquals("412 PreconditionFailed", signed("PUT", path, "x", "if-match", old));
+      }
+      String etag = s3.headObject(it -> it.bucket(B).key("rewritten")).eTag();
+      assertEquals(
+          etag, s3.listObjects(it -> it.bucket(B).prefix("rewritten")).contents().get(0).eTag());
+      assertEquals("304", signed("GET", path, "", "if-none-match", etag));
+      etags.add(etag);
+    }
+  }
+
+  @Test
+  void aFileThatWasOnlyAppendedToHasTheEtagOfEarlierReleases() throws Exception {
+    CLUSTER.write("/bucket/appended", "abc");
+
+    assertEquals(
+        String.format(Locale.ROOT, "\"%016x%016x-1\"", fs.stat("/bucket/appended").id(), 3),
+        s3.headObject(it -> it.bucket(B).key("appended")).eTag());
+  }
+
+  @Test
   void ranges() throws Exception {
     put("digits", "0123456789");
     Map.of(

@@ -181,6 +181,14 @@ class StreamsTest {
   }
 
   @Test
+  void aStreamThatWasOnlyAppendedToHasTheOffsetsOfEarlierReleases() throws Exception {
+    String offset = offsetOf(a.send("PUT", "/released", "abc", TEXT));
+
+    assertEquals(
+        String.format(Locale.ROOT, "%016x_%08x%016x", fs.stat("/released").id(), 0, 3), offset);
+  }
+
+  @Test
   void gatewaysThatRaceKeepTheOrderOfStreamSeq() {
     assertEquals(201, a.status("PUT", "/race", "", TEXT));
     // Both gateways get every value.

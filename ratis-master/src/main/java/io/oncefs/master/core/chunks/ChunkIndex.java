@@ -13,6 +13,7 @@ import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.RevisionIndex;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
@@ -43,6 +44,7 @@ import io.oncefs.protocol.MasterReply.CopyOrder;
 import io.oncefs.protocol.MasterReply.DropOrder;
 import io.oncefs.protocol.MasterReply.SealOrder;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.Revisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -140,14 +142,16 @@ public final class ChunkIndex {
   public @Nullable FileLayout layout(FileRow file) {
     FileEdits edits = file.edits();
     ChunkId last = file.lastChunk();
-    return edits.equals(FileEdits.NONE)
+    Revisions revisions = new RevisionIndex(source).of(file);
+    return edits.equals(FileEdits.NONE) && revisions.equals(Revisions.NONE)
         ? null
         : new FileLayout(
             edits.firstOffset(),
             file.sealedLength(),
             edits.access() != Access.WRITABLE,
             edits.truncations(),
-            last == null ? null : info(existing(last)));
+            last == null ? null : info(existing(last)),
+            revisions);
   }
 
   /**

@@ -19,6 +19,7 @@ import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.Revisions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -153,6 +154,12 @@ public final class Namespace {
             : files.get(row.id());
     if (parent != null && before != null && before.chargedBytes() != row.chargedBytes()) {
       usage.add(parent, row.name(), new Usage(0, row.chargedBytes() - before.chargedBytes()));
+    }
+    if (before != null && counters.supports(FeatureLevel.V9)) {
+      Revisions revisions = new RevisionIndex(tables::table).after(before, row);
+      if (revisions != null) {
+        set(NamespaceTables.REVISIONS, row.id(), revisions);
+      }
     }
     if (parent == null && !row.directory() && tree.isStaged(row.id())) {
       counters.add(
@@ -324,6 +331,7 @@ public final class Namespace {
               NamespaceTables.RETENTION_USERS,
               NamespaceTables.RETENTION,
               NamespaceTables.POLICIES,
+              NamespaceTables.REVISIONS,
               NamespaceTables.QUOTAS,
               NamespaceTables.USAGE,
               NamespaceTables.SNAPSHOTS)) {

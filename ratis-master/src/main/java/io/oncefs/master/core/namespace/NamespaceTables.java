@@ -19,6 +19,7 @@ import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Saved;
+import io.oncefs.protocol.Revisions;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.List;
@@ -104,6 +105,10 @@ public final class NamespaceTables {
    */
   public static final TableSpec<FileId, Saved> SAVED_PROPERTIES =
       new TableSpec<>("saved-properties", Keys.FILE, FileRowCodecs.SAVED_PROPERTIES);
+
+  /** The revisions of the files that have any, since feature level 9. */
+  public static final TableSpec<FileId, Revisions> REVISIONS =
+      new TableSpec<>("revisions", Keys.FILE, FileRowCodecs.REVISIONS);
 
   /** Files without a path that hold the parts of undecided transactions, with the transaction. */
   public static final TableSpec<FileId, Long> STAGED =

@@ -5,6 +5,7 @@ import io.oncefs.master.core.chunks.ChunkPublisher;
 import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.namespace.RevisionIndex;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.Command;
@@ -31,6 +32,7 @@ import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileChange.Trim;
 import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.Change;
 import io.oncefs.protocol.MasterRequest.CreateFile;
@@ -258,8 +260,14 @@ public final class NamespaceOperations {
     Result result = operation.apply(change, context, now);
     if (result instanceof Result.Entry entry) {
       context.snapshots().afterChange(entry.status().file());
+      return new Result.Entry(withRevisions(entry.status(), context));
     }
     return result;
+  }
+
+  private static FileStatus withRevisions(FileStatus status, OperationContext context) {
+    FileRow row = context.namespace().tree().existing(status.file());
+    return status.with(new RevisionIndex(context.namespace().tables()::table).of(row));
   }
 
   @SuppressWarnings("unchecked") // Each row pairs a type with its own operation.

@@ -3,6 +3,7 @@ package io.oncefs.master.log.codec;
 import com.google.protobuf.ByteString;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.master.log.codec.proto.Parts;
 import io.oncefs.master.log.codec.proto.TableRows;
 import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.DirectoryCopy;
@@ -20,6 +21,7 @@ import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.Revisions;
 import io.oncefs.wire.codec.TransactionCodec;
 import java.util.List;
 
@@ -125,6 +127,10 @@ public final class FileRowCodecs {
                   .build(),
           from -> new DirectoryCopy(new FileId(from.getCopy()), from.getCopiedThrough()));
 
+  public static final Codec<Revisions> REVISIONS =
+      RowCodecs.codec(
+          Parts.Revisions.parser(), FileRowCodecs::writeRevisions, FileRowCodecs::readRevisions);
+
   private FileRowCodecs() {}
 
   private static TableRows.SavedPropertiesRow writeSaved(Saved saved) {
@@ -198,6 +204,22 @@ public final class FileRowCodecs {
         Part.readChunk(from.getPinned()),
         from.getBorrows(),
         readAccess(from.getAccess()));
+  }
+
+  static Parts.Revisions writeRevisions(Revisions revisions) {
+    Parts.Revisions.Builder to = Parts.Revisions.newBuilder().setPending(revisions.pending());
+    for (Revisions.Entry each : revisions.entries()) {
+      to.addEntriesBuilder().setNumber(each.number()).setStart(each.start());
+    }
+    return to.build();
+  }
+
+  static Revisions readRevisions(Parts.Revisions from) {
+    return new Revisions(
+        from.getEntriesList().stream()
+            .map(each -> new Revisions.Entry(each.getNumber(), each.getStart()))
+            .toList(),
+        from.getPending());
   }
 
   static String write(Access access) {

@@ -12,6 +12,7 @@ import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.Revisions;
 import io.oncefs.wire.codec.TransactionCodec;
 
 /** Encodes and decodes the outcome of applying a command. */
@@ -98,19 +99,23 @@ public final class OutcomeCodec {
   }
 
   private static Entries.Status status(FileStatus status) {
-    return Entries.Status.newBuilder()
-        .setPath(status.path())
-        .setFile(status.file().value())
-        .setDirectory(status.directory())
-        .setSealedLength(status.sealedLength())
-        .setOpenTail(status.openTail())
-        .setChunks(status.chunks())
-        .setCreatedMillis(status.createdMillis())
-        .setModifiedMillis(status.modifiedMillis())
-        .setOptions(Part.write(status.options()))
-        .setFirstOffset(status.firstOffset())
-        .setAccess(FileRowCodecs.write(status.access()))
-        .build();
+    Entries.Status.Builder to =
+        Entries.Status.newBuilder()
+            .setPath(status.path())
+            .setFile(status.file().value())
+            .setDirectory(status.directory())
+            .setSealedLength(status.sealedLength())
+            .setOpenTail(status.openTail())
+            .setChunks(status.chunks())
+            .setCreatedMillis(status.createdMillis())
+            .setModifiedMillis(status.modifiedMillis())
+            .setOptions(Part.write(status.options()))
+            .setFirstOffset(status.firstOffset())
+            .setAccess(FileRowCodecs.write(status.access()));
+    if (!status.revisions().equals(Revisions.NONE)) {
+      to.setRevisions(FileRowCodecs.writeRevisions(status.revisions()));
+    }
+    return to.build();
   }
 
   private static FileStatus status(Entries.Status from) {
@@ -125,7 +130,8 @@ public final class OutcomeCodec {
         from.getModifiedMillis(),
         Part.read(from.getOptions()),
         from.getFirstOffset(),
-        FileRowCodecs.readAccess(from.getAccess()));
+        FileRowCodecs.readAccess(from.getAccess()),
+        FileRowCodecs.readRevisions(from.getRevisions()));
   }
 
   private static Entries.Tail tail(Result.Tail tail) {

@@ -7,6 +7,7 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileLayout.Truncations;
+import io.oncefs.protocol.Revisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,9 @@ public final class FileReadSession {
 
   /** The number of truncations that the reported lengths refer to. Only the loop changes it. */
   private volatile long truncations;
+
+  /** The revisions that the last reported length refers to. Only the loop changes them. */
+  private volatile Revisions revisions = Revisions.NONE;
 
   public FileReadSession(ReadContext source) {
     this(source, ChunkLocationCache.ANY_TRUNCATIONS);
@@ -81,6 +85,11 @@ public final class FileReadSession {
   /** Returns the number of truncations that the last {@link #length} refers to. */
   public long reportedTruncations() {
     return truncations;
+  }
+
+  /** Returns the revisions that the last {@link #length} refers to. */
+  public Revisions revisions() {
+    return revisions;
   }
 
   /** Returns how many leading bytes the truncations after the first {@code count} have left. */
@@ -135,6 +144,7 @@ public final class FileReadSession {
                 return OperationFailed.future(cut);
               }
               truncations = known.count();
+              revisions = measured.layout().revisions();
               return confirmLength(measured.length(), before);
             });
   }

@@ -17,6 +17,7 @@ import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileLayout.Truncations;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.Revisions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ public final class TailSession {
   private final FollowedTail tail;
   private FileReadSession reader;
 
+  private volatile Revisions revisions = Revisions.NONE;
   private @Nullable CompletableFuture<List<Slice>> pending;
   private boolean ended;
   private long position;
@@ -123,6 +125,11 @@ public final class TailSession {
    */
   public long truncations() {
     return reader.truncations();
+  }
+
+  /** Returns the revisions of the delivered bytes. No call may be pending. */
+  public Revisions revisions() {
+    return revisions;
   }
 
   /** Ends a pause early, because the file has probably changed. Thread-safe. */
@@ -191,12 +198,19 @@ public final class TailSession {
     return seen != ChunkLocationCache.ANY_TRUNCATIONS && seen != chunks.truncations().count();
   }
 
-  /** Whether the lengths in this layout can be compared with those known so far. */
+  /**
+   * Whether the lengths in this layout can be compared with those known so far. If so, its
+   * revisions apply from now on.
+   */
   private boolean isCurrent(FileLayout layout) {
     if (reader.truncations() == ChunkLocationCache.ANY_TRUNCATIONS) {
       reader = reader.reopen(layout.truncations().count());
     }
-    return reader.truncations() == layout.truncations().count();
+    boolean current = reader.truncations() == layout.truncations().count();
+    if (current) {
+      revisions = layout.revisions();
+    }
+    return current;
   }
 
   /**

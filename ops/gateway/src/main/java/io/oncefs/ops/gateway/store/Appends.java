@@ -121,8 +121,11 @@ public final class Appends {
       Writers writers = open.get(new Key(caller, object), key -> new Writers());
       synchronized (writers) {
         try {
+          FileInfo file = attempt(request, writers);
           return Digests.lookUp(
-              request.caller().fs(), attempt(request, writers), offset + bytes.length);
+              caller.fs(),
+              file.revisions().pending() ? caller.fs().stat(file.id()) : file,
+              offset + bytes.length);
         } catch (WriterFenced | PreconditionFailed | AppenderStopped | NotFound | Moved raced) {
           writers.close();
         } catch (OnceFsException failed) {
@@ -189,8 +192,8 @@ public final class Appends {
     }
   }
 
-  /** Returns the id of the file that has the record. */
-  private long attempt(Request request, Writers writers) throws IOException {
+  /** Returns the file that has the record, with its status before this attempt. */
+  private FileInfo attempt(Request request, Writers writers) throws IOException {
     FileInfo file = existingOrNew(request);
     if (request.offset() == file.length()) {
       requireMatch(request, file);
@@ -208,7 +211,7 @@ public final class Appends {
           Code.InvalidWriteOffset,
           "The offset must be the size of the object, which is " + file.length() + ".");
     }
-    return file.id();
+    return file;
   }
 
   /**

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The ETag and the checksum of an object or a part.
  *
  * <p>An upload stores them in an attribute, after the file's id, length and modification time. They
- * apply only while those are unchanged. Any other file gets an ETag that is derived from its id and
- * length. That one has the form of a multipart ETag, so that no client takes it for an MD5 digest.
+ * apply only while those are unchanged, and the file is in its first revision. Any other file gets
+ * an ETag that is derived from its id, its length and its revision. That one has the form of a
+ * multipart ETag, so that no client takes it for an MD5 digest.
  *
  * @param etag without quotes
  * @param algorithm of the checksum, such as {@code CRC32}; empty if there is none
@@ -30,8 +31,8 @@ public record Digests(String etag, String algorithm, String checksum) {
 
   /**
    * From this length on, clients download an object in ranges, and its derived ETag includes the
-   * number of truncations. That takes a lookup for each file, so listings cannot afford it for
-   * small ones.
+   * number of truncations that began no revision, because they were made below feature level 9.
+   * That takes a lookup for each file, so listings cannot afford it for small ones.
    */
   private static final long COUNTED_LENGTH_MIN = 5 << 20;
 
@@ -46,10 +47,10 @@ public record Digests(String etag, String algorithm, String checksum) {
     String version = versionOf(file);
     Matcher stored =
         STORED.matcher(text.startsWith(version) ? text.substring(version.length()) : "");
-    if (stored.matches()) {
+    if (stored.matches() && file.revisions().at(file.length()) == 0) {
       return new Digests(stored.group(1), stored.group(2), stored.group(3));
     }
-    return file.directory() ? EMPTY : derived(file.id(), file.length());
+    return file.directory() ? EMPTY : derived(file, file.length());
   }
 
   /** A length that a file has had, and its digests then. */
@@ -61,7 +62,8 @@ public record Digests(String etag, String algorithm, String checksum) {
         STORED_WITH_VERSION.matcher(attribute == null ? "" : new String(attribute, UTF_8));
     if (stored.matches()
         && Long.parseLong(stored.group(1)) == file.id()
-        && stored.group(3).equals(etag)) {
+        && stored.group(3).equals(etag)
+        && file.revisions().at(Long.parseLong(stored.group(2))) == 0) {
       return new Version(
           Long.parseLong(stored.group(2)), new Digests(etag, stored.group(4), stored.group(5)));
     }
@@ -70,19 +72,28 @@ public record Digests(String etag, String algorithm, String checksum) {
       return null;
     }
     long length = HexFormat.fromHexDigitsToLong(derived.group(1));
-    Digests digests = derived(file.id(), length);
+    Digests digests = derived(file, length);
     return digests.etag.equals(etag) ? new Version(length, digests) : null;
   }
 
-  static Digests derived(long id, long length) {
-    return new Digests(
-        HexFormat.of().toHexDigits(id) + HexFormat.of().toHexDigits(length) + "-1", "", "");
+  private static Digests derived(FileInfo file, long length) {
+    return derived(file.id(), file.revisions().at(length), length);
   }
 
-  /** Like {@link #derived}, but distinguishes the contents that a large file had at one length. */
-  static Digests lookUp(OnceFs fs, long id, long length) throws IOException {
-    return derived(
-        length < COUNTED_LENGTH_MIN ? id : id ^ Long.reverse(rewrites(fs, id, length)), length);
+  private static Digests derived(long id, long rewrite, long length) {
+    return new Digests(
+        HexFormat.of().toHexDigits(id ^ Long.reverse(rewrite))
+            + HexFormat.of().toHexDigits(length)
+            + "-1",
+        "",
+        "");
+  }
+
+  /** Returns the derived ETag that a file has at a length. */
+  static Digests lookUp(OnceFs fs, FileInfo file, long length) throws IOException {
+    return length < COUNTED_LENGTH_MIN || file.revisions().at(length) != 0
+        ? derived(file, length)
+        : derived(file.id(), rewrites(fs, file.id(), length), length);
   }
 
   /** Returns the number of truncations, or 0 if none was below this length. */
@@ -96,13 +107,17 @@ public record Digests(String etag, String algorithm, String checksum) {
 
   /** Returns these digests, or for a derived ETag the result of {@link #lookUp}. */
   Digests withTruncations(OnceFs fs, FileInfo file) throws IOException {
-    return areOfContent(file) || !file.lengthExact() ? this : lookUp(fs, file.id(), file.length());
+    return areOfContent(file) || !file.lengthExact() ? this : lookUp(fs, file, file.length());
   }
 
-  /** Whether the file may have had this ETag with other content. */
+  /**
+   * Whether the file may have had this ETag with other content, before a truncation that began no
+   * revision.
+   */
   boolean mayBeReused(OnceFs fs, FileInfo file) throws IOException {
     return !areOfContent(file)
         && file.length() < COUNTED_LENGTH_MIN
+        && file.revisions().at(file.length()) == 0
         && rewrites(fs, file.id(), file.length()) > 0;
   }
 

@@ -130,8 +130,9 @@ public final class ObjectStore {
       }
       try {
         ReadChannel channel = fs.channel(info.file());
-        // The file is shorter if it was truncated meanwhile.
-        if (channel.size() >= info.size()) {
+        // The file may have been truncated meanwhile, and may have grown again.
+        if (channel.size() >= info.size()
+            && channel.revisions().at(info.size()) == info.file().revisions().at(info.size())) {
           return new Opened(info, channel);
         }
       } catch (NotFound replaced) {
@@ -345,7 +346,7 @@ public final class ObjectStore {
         // The source may be read-only, and the copy still needs its attributes.
         fs.chmod(staged, PRIVATE_MODE);
       }
-      if (fs.stat(source.path()).id() != source.id() || copy.length() < source.length()) {
+      if (!hasOnlyGrown(source, fs.stat(source.path())) || copy.length() < source.length()) {
         return null;
       }
       return copy.length() > source.length() ? fs.truncate(staged, source.length()) : copy;
@@ -353,6 +354,12 @@ public final class ObjectStore {
       fs.mkdirs(staging.directory());
       return null;
     }
+  }
+
+  private static boolean hasOnlyGrown(FileInfo before, FileInfo now) {
+    return now.id() == before.id()
+        && now.length() >= before.length()
+        && now.revisions().at(before.length()) == before.revisions().at(before.length());
   }
 
   /** Moves an object to the trash. A key that does not exist is no error, unless it must match. */

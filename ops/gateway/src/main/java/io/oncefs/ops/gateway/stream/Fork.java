@@ -34,12 +34,14 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
    * @return the clone's {@link StreamConfig#ancestry}
    */
   List<StreamOffset> cloneTo(StreamFile from, String path) throws IOException {
-    StreamOffset end = end(from);
+    StreamFile.Span forked = end(from);
+    StreamOffset end = forked.start();
     OnceFs fs = from.fs();
     FileInfo clone = fs.clone(source, path);
     // The clone was made by path, and after the offset was checked.
     if (fs.channel(source).info().id() != end.file()
-        || from.channel().range(end.truncations()).unchangedLength() < end.position()) {
+        || from.channel().range(end.truncations()).unchangedLength() < end.position()
+        || from.channel().revisions().at(end.position()) != end.revision()) {
       throw StreamError.unavailable("the source was replaced or cut while it was forked");
     }
     if (from.caller().secure()) {
@@ -58,18 +60,19 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
     }
     return ancestry(
         from,
-        end,
-        new StreamOffset(clone.id(), fs.channel(path).range(0).truncations(), end.position()));
+        forked,
+        new StreamOffset(clone.id(), fs.channel(path).range(0).truncations(), end.position(), 0));
   }
 
-  private StreamOffset end(StreamFile from) throws IOException {
+  /** Returns the span that begins where the fork diverges. */
+  private StreamFile.Span end(StreamFile from) throws IOException {
     StreamFile.Span span;
     try {
       span = from.from(Objects.toString(offset, "now"));
     } catch (StreamError invalid) {
       throw StreamError.badRequest("Stream-Fork-Offset is not valid: " + invalid.getMessage());
     }
-    long position = span.start().position();
+    long position = span.position();
     long left = subOffset;
     if (!from.config().type().isJson()) {
       long step = Math.min(left, span.length() - position);
@@ -88,12 +91,19 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
     if (left > 0) {
       throw StreamError.badRequest("Stream-Fork-Sub-Offset is beyond the end of the source");
     }
-    return span.start().at(position);
+    return new StreamFile.Span(span.offsets(), position, span.length());
   }
 
-  private static List<StreamOffset> ancestry(StreamFile from, StreamOffset end, StreamOffset own)
-      throws IOException {
+  private static List<StreamOffset> ancestry(
+      StreamFile from, StreamFile.Span forked, StreamOffset own) throws IOException {
+    StreamOffset end = forked.start();
     List<StreamOffset> ancestry = new ArrayList<>(List.of(own, end));
+    // The source's earlier revisions are shared too. The last one that this adds is revision 0.
+    while (end.revision() != 0) {
+      end = forked.offsets().at(forked.offsets().revisions().startAt(end.position()));
+      ancestry.add(end);
+    }
+
     List<StreamOffset> earlier = from.config().ancestry();
     if (!earlier.isEmpty() && earlier.get(0).file() == end.file()) {
       long shared =

@@ -7,6 +7,7 @@ public final class Piece {
   /** The most bytes in a piece, unless one JSON message is longer. */
   static final int BYTES_MAX = 1 << 20;
 
+  final OffsetSpace offsets;
   public final StreamOffset start;
   public final StreamOffset next;
   public final byte[] bytes;
@@ -25,17 +26,25 @@ public final class Piece {
    *
    * @param length the committed length of the file
    */
-  Piece(StreamOffset start, byte[] read, Framing framing, long length, boolean finished) {
-    this.start = start;
+  Piece(
+      OffsetSpace offsets,
+      long position,
+      byte[] read,
+      Framing framing,
+      long length,
+      boolean finished) {
+    this.offsets = offsets;
+    this.start = offsets.at(position);
     this.upToDate = start.position() + read.length == length;
     this.closed = upToDate && finished;
     int complete = closed ? read.length : framing.completeLength(read, !upToDate);
     this.bytes = complete == read.length ? read : Arrays.copyOf(read, complete);
-    this.next = start.at(start.position() + complete);
+    this.next = offsets.at(position + complete);
     this.examined = upToDate ? length : next.position();
   }
 
   private Piece(Piece sent) {
+    this.offsets = sent.offsets;
     this.start = sent.next;
     this.next = sent.next;
     this.bytes = new byte[0];

@@ -36,14 +36,20 @@ public final class SharedTail {
   private final Executor executor;
   private final MemoryBudget budget;
   private final Set<Runnable> waiting = new LinkedHashSet<>();
-  private StreamOffset start;
+  private OffsetSpace offsets;
+
+  /** The position of the first byte of the window. */
+  private long start;
+
   private byte[] window = new byte[0];
   private boolean finished;
   private boolean broken;
   private int readers;
 
-  SharedTail(Follower follower, StreamOffset start, Executor executor, MemoryBudget budget) {
+  SharedTail(
+      Follower follower, OffsetSpace offsets, long start, Executor executor, MemoryBudget budget) {
     this.follower = follower;
+    this.offsets = offsets;
     this.start = start;
     this.executor = executor;
     this.budget = budget;
@@ -58,9 +64,10 @@ public final class SharedTail {
     List<Runnable> woken;
     boolean more;
     synchronized (this) {
-      if (batch == null || batch.truncations() != start.truncations()) {
+      if (batch == null || batch.truncations() != offsets.truncations()) {
         broken = true;
       } else {
+        offsets = new OffsetSpace(offsets.file(), batch.truncations(), batch.revisions());
         int count = batch.bytes().remaining();
         finished = count == 0;
         window = Arrays.copyOf(window, window.length + count);
@@ -81,7 +88,7 @@ public final class SharedTail {
     int excess = window.length - Math.min(WINDOW_BYTES_MAX, readers * WINDOW_BYTES_PER_READER);
     if (excess > 0) {
       window = Arrays.copyOfRange(window, excess, window.length);
-      start = start.at(start.position() + excess);
+      start += excess;
     }
   }
 
@@ -94,21 +101,22 @@ public final class SharedTail {
    */
   public synchronized Step poll(
       long position, long examined, Framing framing, MemoryBudget.Share memory, Runnable onChange) {
-    long end = start.position() + window.length;
+    long end = start + window.length;
     if (broken) {
       return Signal.BROKEN;
     } else if (end <= examined && !finished) {
       waiting.add(onChange);
       return Signal.WAIT;
-    } else if (position < start.position() || position > end) {
+    } else if (position < start || position > end) {
       return Signal.BEHIND;
     }
-    int from = (int) (position - start.position());
+    int from = (int) (position - start);
     int count = budget.affordable(window.length - from);
     memory.reserve(count);
     Piece piece =
         new Piece(
-            start.at(position),
+            offsets,
+            position,
             Arrays.copyOfRange(window, from, from + count),
             framing,
             end,

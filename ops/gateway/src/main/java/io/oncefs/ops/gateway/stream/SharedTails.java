@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  * user's permissions.
  */
 public final class SharedTails {
-  private record Key(Caller caller, long truncations) {}
+  private record Key(Caller caller, OffsetSpace offsets) {}
 
   /** A reader's use of a tail. It must be ended once. */
   public record Subscription(SharedTail tail, Runnable end) {}
@@ -34,16 +34,21 @@ public final class SharedTails {
   /**
    * Subscribes to a stream without blocking.
    *
-   * @param from the end of a piece that was read from this file
+   * @param last a piece that was read from this file
    */
-  public synchronized Subscription subscribe(StreamFile stream, StreamOffset from)
-      throws IOException {
-    Key key = new Key(stream.caller(), from.truncations());
+  public synchronized Subscription subscribe(StreamFile stream, Piece last) throws IOException {
+    StreamOffset from = last.next;
+    Key key = new Key(stream.caller(), last.offsets);
     SharedTail known = byFile.getOrDefault(from.file(), Map.of()).get(key);
     boolean isNew = known == null || known.isBroken();
     SharedTail tail =
         isNew
-            ? new SharedTail(stream.channel().follow(from.position()), from, executor, budget)
+            ? new SharedTail(
+                stream.channel().follow(from.position()),
+                last.offsets,
+                from.position(),
+                executor,
+                budget)
             : Objects.requireNonNull(known);
     tail.addReaders(1);
     if (isNew) {

@@ -98,7 +98,7 @@ public final class StreamAppends {
   }
 
   private Result store(StreamFile stream, Request request, byte[] bytes) throws IOException {
-    StreamOffset offset = streams.appendOffset(stream);
+    OffsetSpace offsets = streams.appendOffsets(stream);
     Producer producer = request.producer();
     String seq = request.seq();
     Producer latest = null;
@@ -122,8 +122,16 @@ public final class StreamAppends {
     // A repeat of the latest request closes the stream too, in case the first attempt did not.
     boolean close = request.close() && Objects.equals(latest, producer);
     StreamOffset next =
-        close ? finish(stream, new byte[0]) : end < 0 ? stream.end() : offset.at(end);
+        close
+            ? finish(stream, new byte[0])
+            : end < 0 ? stream.end() : offsetAfter(stream, offsets, end);
     return new Result(stream, next, end >= 0 && bytes.length > 0, close, latest);
+  }
+
+  /** After a restore of the masters, the append itself may have begun a revision. */
+  private static StreamOffset offsetAfter(StreamFile stream, OffsetSpace before, long end)
+      throws IOException {
+    return (before.revisions().pending() ? stream.from("now").offsets() : before).at(end);
   }
 
   private StreamOffset appendAndFinish(StreamFile stream, byte[] last) throws IOException {

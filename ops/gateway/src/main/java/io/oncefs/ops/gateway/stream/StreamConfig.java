@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param forkedFrom the fork headers of the request that created it; empty unless it is a fork
  * @param ancestry empty unless it is a fork; otherwise first the offset at which it diverged, and
- *     then the same position in each of its sources, or an earlier one
+ *     then the end of what it shares with each revision of each of its sources
  */
 public record StreamConfig(
     ContentType type, Expiry expiry, String forkedFrom, List<StreamOffset> ancestry) {

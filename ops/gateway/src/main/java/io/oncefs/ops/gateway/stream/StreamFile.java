@@ -14,7 +14,11 @@ public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config
   private static final Pattern START = Pattern.compile("-1|0+_0+");
 
   /** The bytes from an offset to the current end. */
-  record Span(StreamOffset start, long length) {}
+  record Span(OffsetSpace offsets, long position, long length) {
+    StreamOffset start() {
+      return offsets.at(position);
+    }
+  }
 
   public FileInfo info() {
     return channel.info();
@@ -44,8 +48,8 @@ public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config
     if (offset.equals("now") || START.matcher(offset).matches()) {
       ReadChannel.Range range = channel.range(0);
       return new Span(
-          new StreamOffset(
-              id, range.truncations(), offset.equals("now") ? range.length() : range.firstOffset()),
+          offsetsOf(range),
+          offset.equals("now") ? range.length() : range.firstOffset(),
           range.length());
     }
     StreamOffset known = config.inherit(StreamOffset.parse(offset));
@@ -54,13 +58,20 @@ public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config
           410, "the offset belongs to another stream, or to an earlier one at this path");
     }
     ReadChannel.Range range = channel.range(known.truncations());
-    if (known.truncations() > range.truncations() || known.position() > range.unchangedLength()) {
+    OffsetSpace offsets = offsetsOf(range);
+    if (known.truncations() > range.truncations()
+        || known.position() > range.unchangedLength()
+        || known.revision() != offsets.at(known.position()).revision()) {
       throw new StreamError(410, "the stream was cut below the offset, or never reached it");
     } else if (known.position() < range.firstOffset()) {
       throw new StreamError(
           410, "the bytes at the offset were trimmed; offset -1 reads the remaining ones");
     }
-    return new Span(new StreamOffset(id, range.truncations(), known.position()), range.length());
+    return new Span(offsets, known.position(), range.length());
+  }
+
+  private OffsetSpace offsetsOf(ReadChannel.Range latest) {
+    return new OffsetSpace(info().id(), latest.truncations(), channel.revisions());
   }
 
   /** Reads bytes that are known to be committed. */

@@ -28,20 +28,26 @@ public final class StreamReads {
     StreamFile stream = streams.use(caller, path);
     StreamFile.Span span = stream.from(offset);
     Framing framing = Framing.of(stream.config().type(), events);
-    long available = span.length() - span.start().position();
+    long available = span.length() - span.position();
     int count = budget.affordable((int) Math.min(available, Piece.BYTES_MAX));
     memory.reserve(count);
     while (true) {
-      byte[] bytes = stream.read(span.start().position(), count);
+      byte[] bytes = stream.read(span.position(), count);
       Piece piece =
-          new Piece(span.start(), bytes, framing, span.length(), stream.info().finished());
+          new Piece(
+              span.offsets(),
+              span.position(),
+              bytes,
+              framing,
+              span.length(),
+              stream.info().finished());
       if (!piece.isTooShort()) {
         return new Result(stream, piece);
       } else if (count >= Limits.RECORD_BYTES_MAX) {
         throw new StreamError(
             422,
             "the line at byte "
-                + span.start().position()
+                + span.position()
                 + " is longer than 8 MiB, so it cannot be sent as a message");
       }
       count = (int) Math.min(available, Math.min(4L * count, Limits.RECORD_BYTES_MAX));

@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.oncefs.client.FileCondition;
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.FileRevisions;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -39,6 +40,9 @@ public final class Streams {
 
     /** A count that the file has had; -1 until one is needed. */
     volatile long truncations = -1;
+
+    /** The revisions that the file had with that count. */
+    volatile FileRevisions revisions = FileRevisions.NONE;
 
     Metadata(Map<String, byte[]> attributes, FileInfo file) throws StreamError {
       this.config = StreamConfig.of(attributes, file.path());
@@ -149,19 +153,23 @@ public final class Streams {
   }
 
   /**
-   * Returns an offset for the bytes that are appended from now on. Its number of truncations may be
-   * a few seconds old, which can only make a later read fail.
+   * Returns the offsets of the bytes that are appended from now on. Their number of truncations may
+   * be a few seconds old below feature level 9, which can only make a later read fail.
    */
-  StreamOffset appendOffset(StreamFile stream) throws IOException {
+  OffsetSpace appendOffsets(StreamFile stream) throws IOException {
     Metadata known = cache.getIfPresent(new Key(stream.caller(), stream.info().id()));
-    long truncations = known == null ? -1 : known.truncations;
+    long truncations =
+        known == null || !known.revisions.equals(stream.info().revisions())
+            ? -1
+            : known.truncations;
     if (truncations < 0) {
       truncations = stream.end().truncations();
       if (known != null) {
         known.truncations = truncations;
+        known.revisions = stream.info().revisions();
       }
     }
-    return new StreamOffset(stream.info().id(), truncations, 0);
+    return new OffsetSpace(stream.info().id(), truncations, stream.info().revisions());
   }
 
   /** Moves a stream to the trash, and returns the id of its file. */

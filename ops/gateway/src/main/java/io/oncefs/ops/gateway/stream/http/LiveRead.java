@@ -121,7 +121,7 @@ final class LiveRead {
       readFromCluster();
       return;
     } else if (current == null) {
-      current = tails.subscribe(stream, last.next);
+      current = tails.subscribe(stream, last);
       subscription = current;
     }
     SharedTail.Step step =

@@ -47,6 +47,7 @@ final class PieceResponses {
               + piece.start
               + ":"
               + piece.next.position()
+              + (piece.next.revision() == 0 ? "" : ":" + piece.next.revision())
               + (piece.closed ? ":c" : piece.upToDate ? ":u" : "")
               + "\"";
       // Files can be cut and deleted, so a cache must always ask.

@@ -1,0 +1,68 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.Revisions;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the {@link Revisions} of files, and decides when a new one begins.
+ *
+ * <p>A metadata restore does not visit the files. It raises the ids above all earlier ones, and a
+ * file from before it begins a revision when it next grows. That revision takes its number from
+ * above the raised ids too, so the lost masters cannot have used it.
+ */
+public final class RevisionIndex {
+  private final RowSource source;
+
+  /** The first id after the last restore; 0 if there was none, or if revisions are not recorded. */
+  private final long restoredBelow;
+
+  public RevisionIndex(RowSource source) {
+    this.source = source;
+    long firstId = Counters.read(source, Counter.SPARED_TO);
+    this.restoredBelow =
+        firstId > 0 && Counters.level(source).includes(FeatureLevel.V9) ? firstId : 0;
+  }
+
+  public Revisions of(FileRow row) {
+    boolean restored = row.id().value() < restoredBelow;
+    if (row.directory() || (!restored && row.edits().truncations().count() == 0)) {
+      return Revisions.NONE;
+    }
+    Revisions stored =
+        Objects.requireNonNullElse(
+            source.rows(NamespaceTables.REVISIONS).get(row.id()), Revisions.NONE);
+    return restored && stored.latest() <= restoredBelow
+        ? new Revisions(stored.entries(), true)
+        : stored;
+  }
+
+  /** Returns the complete status of the row at a path. */
+  public FileStatus status(String path, FileRow row) {
+    return FileTree.status(path, row).with(of(row));
+  }
+
+  /** Returns a file's revisions after a change of its row, or null if they stay the same. */
+  @Nullable Revisions after(FileRow before, FileRow after) {
+    long truncations = before.edits().truncations().count();
+    boolean cut = after.edits().truncations().count() > truncations;
+    // The chunk that was open at a restore is the same chunk for the lost and the restored masters.
+    boolean grows =
+        !before.openTail() && (after.openTail() || after.sealedLength() > before.sealedLength());
+    if (!cut && !grows) {
+      return null;
+    }
+    Revisions known = of(before);
+    long number = Math.max(Math.max(known.latest(), truncations), restoredBelow) + 1;
+    return cut || known.pending()
+        ? known.then(
+            new Revisions.Entry(number, Math.min(before.sealedLength(), after.sealedLength())))
+        : null;
+  }
+}

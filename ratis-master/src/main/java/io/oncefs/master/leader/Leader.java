@@ -148,6 +148,7 @@ public final class Leader implements SealContext {
         new FileMaintenance(
             proposer,
             views,
+            host.clock(),
             chunk -> seal(chunk, SealReason.REQUESTED),
             file -> allocator.openAny(file, tail -> {}));
     this.time = new ClusterTime(proposer, views);

@@ -16,12 +16,13 @@ import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
+import io.oncefs.runtime.Clock;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Does the leader's background work on files: it builds snapshots, enforces retention, frees
- * trimmed chunks, and expires transactions.
+ * trimmed chunks, expires transactions, and deletes abandoned uploads.
  */
 public final class FileMaintenance {
   /** Rows that one log entry handles, so that other changes do not wait long behind it. */
@@ -29,12 +30,15 @@ public final class FileMaintenance {
 
   private static final int RETENTION_ENTRIES_PER_TICK = 1_000;
   private static final int RELEASES_PER_TICK = 16;
+  private static final int NAMES_PER_TICK = 1_000;
 
   private final Proposer proposer;
   private final TableViews views;
+  private final Clock clock;
   private final Consumer<ChunkId> seal;
   private final Consumer<FileId> openTail;
   private final RetentionScan retention = new RetentionScan();
+  private final AbandonedUploadScan uploads = new AbandonedUploadScan();
   private FileId nextToRelease = FileRow.ROOT;
   private boolean buildingSnapshot;
   private int inFlight;
@@ -44,9 +48,14 @@ public final class FileMaintenance {
    * @param openTail starts to open a tail of a file
    */
   public FileMaintenance(
-      Proposer proposer, TableViews views, Consumer<ChunkId> seal, Consumer<FileId> openTail) {
+      Proposer proposer,
+      TableViews views,
+      Clock clock,
+      Consumer<ChunkId> seal,
+      Consumer<FileId> openTail) {
     this.proposer = proposer;
     this.views = views;
+    this.clock = clock;
     this.seal = seal;
     this.openTail = openTail;
   }
@@ -83,6 +92,9 @@ public final class FileMaintenance {
             rows -> retention.next(rows, proposer.clusterTimeMillis(), RETENTION_ENTRIES_PER_TICK));
     work.seals().forEach(seal);
     work.trims().forEach(this::propose);
+    views
+        .read(rows -> uploads.next(rows, clock.wallMillis(), NAMES_PER_TICK))
+        .forEach(this::propose);
     expireTransactions();
     List<FileId> files =
         views.read(

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Collects the temporary files of killed uploads in order to report them, because nothing removes
- * them automatically.
+ * Collects the temporary files of killed uploads in order to report them. The masters remove them
+ * only after a week.
  */
 public final class AbandonedUploads {
   private static final Pattern NAME =

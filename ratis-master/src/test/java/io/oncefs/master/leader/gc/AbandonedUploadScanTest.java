@@ -1,0 +1,62 @@
+package io.oncefs.master.leader.gc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.oncefs.master.core.Fixture;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileChange;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class AbandonedUploadScanTest {
+  private static final String OLD = "/d/.put-0123456789abcdef";
+  private static final String OLD_DIRECTORY = "/d/e/.put-1123456789abcdef";
+  private static final List<String> KEPT =
+      List.of(
+          "/d/.put-0123456700000000",
+          "/d/.put-notes",
+          "/d/file",
+          "/s/.put-0123456789abcdef",
+          "/d/.put-2123456789abcdef");
+
+  private final Fixture state = new Fixture();
+
+  private List<String> remainingAfterAScan(FeatureLevel level) {
+    state.apply(new Command.RaiseFeatureLevel(level));
+    Stream.concat(Stream.of(OLD, OLD_DIRECTORY + "/clone"), KEPT.stream().limit(3))
+        .forEach(state::create);
+    state.apply(
+        new Command.Change(new FileChange.CreateSnapshot(state.freshRequest(), "/s", "/d")));
+    for (int step = 0; step < 6; step++) {
+      state.apply(new Command.ContinueSnapshot(100));
+    }
+    state.advance(AbandonedUploadScan.AGE_MILLIS + 1);
+    // A restore gives a temporary file the time of its original.
+    state.create(KEPT.get(4));
+    state.apply(
+        new Command.Change(new FileChange.SetModified(state.freshRequest(), KEPT.get(4), 1)));
+
+    AbandonedUploadScan scan = new AbandonedUploadScan();
+    for (int step = 0; step < 10; step++) {
+      state.read(rows -> scan.next(rows, state.nowMillis(), 3)).forEach(state::apply);
+    }
+    return Stream.concat(KEPT.stream(), Stream.of(OLD, OLD_DIRECTORY))
+        .filter(
+            path -> state.read(rows -> new FileTree(rows).walk(new FilePath(path)).found() != null))
+        .toList();
+  }
+
+  @Test
+  void onlyTemporaryEntriesThatAreAWeekOldAreDeleted() {
+    assertEquals(KEPT, remainingAfterAScan(FeatureLevel.V9));
+  }
+
+  @Test
+  void nothingIsDeletedBeforeTheLevelIsRaised() {
+    assertEquals(KEPT.size() + 2, remainingAfterAScan(FeatureLevel.V8).size());
+  }
+}

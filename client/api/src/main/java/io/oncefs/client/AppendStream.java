@@ -1,5 +1,6 @@
 package io.oncefs.client;
 
+import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Objects;
@@ -19,6 +20,10 @@ public final class AppendStream extends OutputStream {
   private final int recordBytes;
   private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
   private int buffered;
+
+  /** The length that the file must have for the buffered bytes. */
+  private long expectedLength = AppendRecord.ANY_LENGTH;
+
   private boolean closed;
   private @Nullable OnceFsException failure;
 
@@ -56,15 +61,31 @@ public final class AppendStream extends OutputStream {
     checkUsable();
     if (buffered > 0) {
       try {
-        appender.appendPart(buffer, buffered);
+        appender.appendPart(buffer, buffered, expectedLength);
       } catch (OnceFsException failed) {
         // The caller cannot know how much of its write was accepted, so a retry would repeat or
         // skip bytes.
         failure = failed;
         throw failed;
       }
+      if (expectedLength != AppendRecord.ANY_LENGTH) {
+        expectedLength += buffered;
+      }
       buffered = 0;
     }
+  }
+
+  /**
+   * Flushes, and requires that the bytes which are written from now on go to an offset and those
+   * after it. If another writer extends or truncates the file, the stream fails with {@link
+   * PreconditionFailed} instead of storing them elsewhere.
+   *
+   * @throws IllegalArgumentException if the offset is negative
+   */
+  public synchronized void continueAt(long offset) throws OnceFsException {
+    long checked = AppendCondition.ifLength(offset).length();
+    flush();
+    expectedLength = checked;
   }
 
   /**

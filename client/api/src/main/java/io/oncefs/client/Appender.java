@@ -207,12 +207,17 @@ public final class Appender implements AutoCloseable {
 
   /** Queues part of an array under the next sequence, unless an earlier future has failed. */
   void appendPart(byte[] bytes, int length) throws OnceFsException {
+    appendPart(bytes, length, AppendRecord.ANY_LENGTH);
+  }
+
+  /** Like the other method, if the file has a length by then. */
+  void appendPart(byte[] bytes, int length, long ifLength) throws OnceFsException {
     Failure first = firstFailure.get();
     if (first != null) {
       throw ExceptionMapper.of(first);
     }
     CompletableFuture<AppendResult> unused =
-        submit(NEXT, reserveWithFuture(Slice.copyOf(bytes, 0, length)));
+        submit(NEXT, reserveWithFuture(Slice.copyOf(bytes, 0, length)), ifLength);
   }
 
   /**

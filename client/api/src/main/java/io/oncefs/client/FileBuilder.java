@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Configures a new file, and creates it empty or with its content. A builder is not thread-safe.
  */
 public final class FileBuilder {
+  private final FileCreator creator;
   private final FileUploader uploader;
   private final String path;
   private final Map<String, byte[]> attributes = new TreeMap<>();
@@ -22,7 +23,8 @@ public final class FileBuilder {
   private @Nullable String temporaryPath;
   private @Nullable Integer mode;
 
-  FileBuilder(FileUploader uploader, String path) {
+  FileBuilder(FileCreator creator, FileUploader uploader, String path) {
+    this.creator = creator;
     this.uploader = uploader;
     this.path = path;
   }
@@ -70,6 +72,8 @@ public final class FileBuilder {
   /**
    * Sets whether {@link #put} replaces an existing file, which then goes to the trash. The default
    * is false. The new file takes over its permissions, as {@link OnceFs#setPermissions} sets them.
+   * From feature level 9 on, it also takes over its storage policy, and its retention unless that
+   * keeps less than the inherited one.
    */
   public FileBuilder overwrite(boolean overwrite) {
     this.overwrite = overwrite;
@@ -77,8 +81,8 @@ public final class FileBuilder {
   }
 
   /**
-   * Sets the mode, as in {@link OnceFs#chmod}, with which the file of a {@link #put} appears. The
-   * content then always goes to a temporary file, which is private while it is written.
+   * Sets the mode, as in {@link OnceFs#chmod}, with which the file appears. The content of a {@link
+   * #put} then always goes to a temporary file, which is private while it is written.
    */
   public FileBuilder mode(int mode) {
     this.mode = mode;
@@ -92,15 +96,17 @@ public final class FileBuilder {
    * @throws NotFound if the parent directory does not exist and is not to be created
    */
   public FileInfo create() throws OnceFsException {
-    return uploader.create(path, settings, parents, attributes);
+    return mode == null
+        ? creator.file(path, settings, parents, attributes)
+        : creator.file(path, settings, parents, attributes, mode);
   }
 
   /**
    * Creates the file with all bytes of a stream, atomically: readers find the whole file at the
    * path or nothing of it. Up to 256 KiB take a single request, from feature level 4 on. Other
    * content goes to a temporary file in the same directory, whose name starts with {@code .put-},
-   * and that is renamed. It is deleted permanently if this method fails, but stays if the process
-   * is killed. The stream is not closed.
+   * and that is renamed. It is deleted permanently if this method fails, but stays for a week if
+   * the process is killed. The stream is not closed.
    *
    * @throws AlreadyExists if the path exists and is not to be {@linkplain #overwrite overwritten}
    * @throws IsADirectory if a directory would be overwritten

@@ -4,8 +4,8 @@ import io.oncefs.common.FileId;
 import io.oncefs.protocol.FileChange;
 
 /**
- * A condition on the file that a delete or replace would remove. It is checked atomically with the
- * change.
+ * A condition on the file that a change would delete, replace or update. It is checked atomically
+ * with the change.
  */
 public final class FileCondition {
   private final FileChange.Condition condition;

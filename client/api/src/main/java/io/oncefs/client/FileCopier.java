@@ -13,17 +13,14 @@ final class FileCopier {
 
   private static final int PRIVATE_DIRECTORY = 0b111_000_000;
 
-  private final NamespaceClient namespace;
+  private final FileCreator creator;
   private final SecurityClient security;
   private final FileEditor editor;
   private final TemporaryFiles temporaries;
 
   FileCopier(
-      NamespaceClient namespace,
-      SecurityClient security,
-      FileEditor editor,
-      TemporaryFiles temporaries) {
-    this.namespace = namespace;
+      FileCreator creator, SecurityClient security, FileEditor editor, TemporaryFiles temporaries) {
+    this.creator = creator;
     this.security = security;
     this.editor = editor;
     this.temporaries = temporaries;
@@ -49,9 +46,8 @@ final class FileCopier {
     temporaries.checkTarget(to, false);
     String staging = temporaries.pathBeside(to);
     String staged = staging + "/clone";
-    namespace.makeDirectory(staging, false);
+    creator.directory(staging, PRIVATE_DIRECTORY);
     try {
-      security.setMode(staging, PRIVATE_DIRECTORY);
       cloneAsIs(from, staged);
       security.approximate(staged, wanted);
       return editor.change(request -> new MasterRequest.Rename(request, staged, to, false), to);

@@ -4,7 +4,6 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Condition;
-import io.oncefs.protocol.FileChange.CreateWithAttributes;
 import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetRetention;
@@ -19,18 +18,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates files, and has the steps of a {@link FileUpload}. Small content goes to the masters with
- * one request. Other content goes to a temporary file, which is then renamed.
+ * Has the steps of a {@link FileUpload}. Small content goes to the masters with one request. Other
+ * content goes to a temporary file, which is then renamed.
  */
 final class FileUploader {
   private static final FileProperties.Retention KEEP_ALL = new FileProperties.Retention(0, 0);
-
-  /** How long small content goes to temporary files after the cluster has proved too old for it. */
-  private static final long UPGRADE_RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /**
    * A primary may open the next chunk just as the last one is sealed, so one seal may not be
@@ -54,8 +49,9 @@ final class FileUploader {
   private final FileEditor editor;
   private final TemporaryFiles temporaries;
   private final TailSealer sealer;
-  private final Clock clock;
-  private volatile long trySmallFromNanos;
+  private final FileCreator creator;
+  private final PropertyClient properties;
+  private final NewerRequest small;
 
   FileUploader(
       NamespaceClient namespace,
@@ -64,6 +60,8 @@ final class FileUploader {
       FileEditor editor,
       TemporaryFiles temporaries,
       TailSealer sealer,
+      FileCreator creator,
+      PropertyClient properties,
       Clock clock) {
     this.namespace = namespace;
     this.security = security;
@@ -72,27 +70,9 @@ final class FileUploader {
     this.editor = editor;
     this.temporaries = temporaries;
     this.sealer = sealer;
-    this.clock = clock;
-    this.trySmallFromNanos = clock.nanos();
-  }
-
-  FileInfo create(
-      String path, FileSettings settings, boolean parents, Map<String, byte[]> attributes)
-      throws OnceFsException {
-    FileOptions options = options(settings);
-    List<Attribute> checked = PropertyClient.checked(attributes);
-    // Masters of every release understand the plain request.
-    return editor.change(
-        request ->
-            checked.isEmpty()
-                ? new MasterRequest.CreateFile(request, path, options, parents, true)
-                : new CreateWithAttributes(request, path, options, parents, checked),
-        path);
-  }
-
-  private static FileOptions options(FileSettings settings) {
-    return new FileOptions(
-        settings.replication(), settings.minimumReplicas(), settings.chunkBytes());
+    this.creator = creator;
+    this.properties = properties;
+    this.small = new NewerRequest(clock);
   }
 
   FileUpload upload(NewFileSpec file) {
@@ -106,30 +86,29 @@ final class FileUploader {
    */
   @Nullable FileInfo putSmall(NewFileSpec file, Slice content, @Nullable Condition condition)
       throws OnceFsException {
-    if (file.mode() != null || clock.nanos() - trySmallFromNanos < 0) {
+    if (file.mode() != null) {
       return null;
     }
     List<Attribute> attributes = PropertyClient.checked(file.attributes());
     NewFileSpec.ContentAttribute late = file.contentAttribute();
     Attribute described = late == null ? null : late.get();
     try {
-      return editor.change(
-          request ->
-              new PutFile(
-                  request,
-                  file.path(),
-                  options(file.settings()),
-                  file.parents(),
-                  attributes,
-                  described,
-                  file.overwrite(),
-                  condition,
-                  content,
-                  content.crc32c()),
-          file.path());
-    } catch (UpgradeRequired tooOld) {
-      trySmallFromNanos = clock.nanos() + UPGRADE_RECHECK_NANOS;
-      return null;
+      return small.attempt(
+          () ->
+              editor.change(
+                  request ->
+                      new PutFile(
+                          request,
+                          file.path(),
+                          FileCreator.options(file.settings()),
+                          file.parents(),
+                          attributes,
+                          described,
+                          file.overwrite(),
+                          condition,
+                          content,
+                          content.crc32c()),
+                  file.path()));
     } catch (LimitExceeded largerThanAChunk) {
       // Any other limit also applies to the temporary file.
       return null;
@@ -140,7 +119,7 @@ final class FileUploader {
     temporaries.checkTarget(file.path(), file.overwrite());
     FilePermissions replaced = file.overwrite() ? security.find(file.path()) : null;
     FileInfo created =
-        create(
+        creator.file(
             path,
             file.settings(),
             file.parents() || !isBeside(path, file),
@@ -155,6 +134,9 @@ final class FileUploader {
       temporaries.protect(temporary.path(), temporary.replaced());
     } else {
       temporaries.makePrivate(temporary.path());
+    }
+    if (temporary.replaced() != null) {
+      takeOverRetention(temporary.path(), file.path());
     }
     if (temporary.replaced() != null && !file.attributes().isEmpty()) {
       setAttributes(temporary, PropertyClient.checked(file.attributes()));
@@ -181,6 +163,23 @@ final class FileUploader {
     if (late != null) {
       setAttributes(
           temporary, List.of(late.get().boundTo(sealed.file(), length, sealed.modifiedMillis())));
+    }
+  }
+
+  /** Keeps a directory's retention from trimming the upload of a file that is exempt from it. */
+  private void takeOverRetention(String temporary, String replaced) throws OnceFsException {
+    try {
+      RetentionInfo own =
+          properties.retention(replaced).filter(each -> each.path().equals(replaced)).orElse(null);
+      if (own != null
+          && properties
+              .retention(temporary)
+              .filter(each -> own.retention().keepsAtLeast(each.retention()))
+              .isPresent()) {
+        properties.setRetention(temporary, own.retention());
+      }
+    } catch (NotFound | NotADirectory | PermissionDenied unknown) {
+      // The masters still pass the retention on when the file is replaced.
     }
   }
 
@@ -260,7 +259,7 @@ final class FileUploader {
     }
     String temporary = temporaries.pathBeside(path);
     FileOptions options = file.options();
-    create(
+    creator.file(
         temporary,
         new FileSettings(options.replication(), options.minimumReplicas(), options.chunkBytes()),
         false,

@@ -76,6 +76,8 @@ public final class OnceFs implements AutoCloseable {
   private final AppenderFactory appenders;
   private final SharedAppenderCache shared;
   private final FileEditor editor;
+  private final FileCreator creator;
+  private final AttributeUpdater updater;
   private final FileCopier copier;
   private final FileUploader uploader;
   private final TailSealer sealer;
@@ -104,9 +106,20 @@ public final class OnceFs implements AutoCloseable {
     this.editor = new FileEditor(session, namespace, shared);
     this.sealer = new TailSealer(session, namespace);
     TemporaryFiles temporaries = new TemporaryFiles(session, namespace, security, host.entropy());
-    this.copier = new FileCopier(namespace, security, editor, temporaries);
+    this.creator = new FileCreator(namespace, security, editor, temporaries, host.clock());
+    this.updater = new AttributeUpdater(namespace, properties, host.clock());
+    this.copier = new FileCopier(creator, security, editor, temporaries);
     this.uploader =
-        new FileUploader(namespace, security, appenders, editor, temporaries, sealer, host.clock());
+        new FileUploader(
+            namespace,
+            security,
+            appenders,
+            editor,
+            temporaries,
+            sealer,
+            creator,
+            properties,
+            host.clock());
     this.snapshots = new SnapshotClient(session, namespace);
     this.usage = new UsageClient(session);
     this.feeds = new FeedClient(session, host.clock());
@@ -249,7 +262,7 @@ public final class OnceFs implements AutoCloseable {
 
   /** Returns a builder for a new file, which offers attributes and atomic uploads. */
   public FileBuilder newFile(String path) {
-    return new FileBuilder(uploader, Objects.requireNonNull(path, "path"));
+    return new FileBuilder(creator, uploader, Objects.requireNonNull(path, "path"));
   }
 
   /**
@@ -269,6 +282,15 @@ public final class OnceFs implements AutoCloseable {
    */
   public void mkdir(String path) throws OnceFsException {
     namespace.makeDirectory(path, false);
+  }
+
+  /**
+   * Creates one directory like {@link #mkdir(String)}, which has a mode from the start.
+   *
+   * @param mode as in {@link #chmod}
+   */
+  public void mkdir(String path, int mode) throws OnceFsException {
+    creator.directory(path, mode);
   }
 
   /**
@@ -371,7 +393,8 @@ public final class OnceFs implements AutoCloseable {
    * does not exist, this is the same as {@link #rename}.
    *
    * <p>If the caller owns the moved file, its mode is first {@linkplain FilePermissions#limitedBy
-   * limited by} the permissions of the replaced one.
+   * limited by} the permissions of the replaced one. It takes over a storage policy and a retention
+   * as described for {@link FileBuilder#overwrite}, unless it has its own.
    *
    * @throws NotFound if {@code from} or the parent of {@code to} does not exist
    * @throws IsADirectory if the paths differ, {@code to} exists, and either is a directory
@@ -634,9 +657,7 @@ public final class OnceFs implements AutoCloseable {
    * @throws NotFound if the path does not exist
    */
   public void setRetention(String path, Retention retention) throws OnceFsException {
-    FileProperties.Retention limits =
-        new FileProperties.Retention(retention.maxAge().toMillis(), retention.maxBytes());
-    properties.set(path, (request, at) -> new SetRetention(request, at, limits));
+    properties.setRetention(path, retention);
   }
 
   /**
@@ -1015,6 +1036,11 @@ public final class OnceFs implements AutoCloseable {
   public void removeAttribute(String path, String name) throws OnceFsException {
     List<String> remove = List.of(PropertyClient.checkedName(name));
     properties.set(path, (request, at) -> new SetAttributes(request, at, List.of(), remove));
+  }
+
+  /** Returns a builder for several changes to the attributes of a path, which are made together. */
+  public AttributeUpdate updateAttributes(String path) {
+    return new AttributeUpdate(updater, Objects.requireNonNull(path, "path"));
   }
 
   /**

@@ -115,6 +115,12 @@ final class PropertyClient {
     return name;
   }
 
+  void setRetention(String path, Retention retention) throws OnceFsException {
+    FileProperties.Retention limits =
+        new FileProperties.Retention(retention.maxAge().toMillis(), retention.maxBytes());
+    set(path, (request, at) -> new FileChange.SetRetention(request, at, limits));
+  }
+
   Optional<RetentionInfo> retention(String path) throws OnceFsException {
     FileProperties properties = get(path);
     return Optional.ofNullable(properties.retention())
@@ -140,7 +146,8 @@ final class PropertyClient {
             saved.retentionUser(),
             quota == null ? QuotaInfo.UNLIMITED : quota.names(),
             quota == null ? QuotaInfo.UNLIMITED : quota.bytes(),
-            quota != null));
+            quota != null,
+            Optional.ofNullable(saved.policy()).map(PropertyClient::policyOf)));
   }
 
   Optional<QuotaInfo> quota(String path) throws OnceFsException {
@@ -165,10 +172,10 @@ final class PropertyClient {
   Optional<StoragePolicyInfo> policy(String path) throws OnceFsException {
     FileProperties found = get(path);
     return Optional.ofNullable(found.policy())
-        .map(
-            each ->
-                new StoragePolicyInfo(
-                    new StoragePolicy(each.tier(), Duration.ofMillis(each.afterMillis())),
-                    found.policyPath()));
+        .map(each -> new StoragePolicyInfo(policyOf(each), found.policyPath()));
+  }
+
+  private static StoragePolicy policyOf(FileProperties.Policy policy) {
+    return new StoragePolicy(policy.tier(), Duration.ofMillis(policy.afterMillis()));
   }
 }

@@ -44,4 +44,15 @@ public record Retention(Duration maxAge, long maxBytes) {
   public static Retention ofBytes(long maxBytes) {
     return new Retention(Duration.ZERO, maxBytes);
   }
+
+  /** Returns whether this retention keeps everything that another one keeps. */
+  public boolean keepsAtLeast(Retention other) {
+    return isAtLeast(maxAge.toMillis(), other.maxAge.toMillis())
+        && isAtLeast(maxBytes, other.maxBytes);
+  }
+
+  /** Compares two limits, of which 0 stands for none. */
+  private static boolean isAtLeast(long limit, long other) {
+    return limit == 0 || (other > 0 && limit >= other);
+  }
 }

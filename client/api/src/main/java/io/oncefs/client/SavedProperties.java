@@ -12,6 +12,8 @@ import java.util.Optional;
  * @param maxNames its quota on names, or {@link QuotaInfo#UNLIMITED}
  * @param maxBytes its quota on bytes, or {@link QuotaInfo#UNLIMITED}
  * @param hasQuota whether it had a quota, even one without limits
+ * @param storagePolicy the policy that was set on the original itself; always empty if the snapshot
+ *     was taken below feature level 9
  */
 public record SavedProperties(
     boolean finished,
@@ -19,4 +21,16 @@ public record SavedProperties(
     String retentionUser,
     long maxNames,
     long maxBytes,
-    boolean hasQuota) {}
+    boolean hasQuota,
+    Optional<StoragePolicy> storagePolicy) {
+  /** Describes an original without a storage policy. */
+  public SavedProperties(
+      boolean finished,
+      Optional<Retention> retention,
+      String retentionUser,
+      long maxNames,
+      long maxBytes,
+      boolean hasQuota) {
+    this(finished, retention, retentionUser, maxNames, maxBytes, hasQuota, Optional.empty());
+  }
+}

@@ -35,7 +35,7 @@ final class TrashPager {
   List<TrashEntry> next() throws OnceFsException {
     MasterReply.Trash page =
         ExceptionMapper.await(
-            session.ask(new ListTrash(last, Limits.PAGE_MAX), MasterReply.Trash.class));
+            session.ask(new ListTrash(last, Limits.PAGE_MAX, path), MasterReply.Trash.class));
     List<TrashEntry> entries = page.entries();
     complete = page.complete() || entries.isEmpty();
     last = complete ? last : entries.get(entries.size() - 1).mark();

@@ -77,6 +77,31 @@ public sealed interface FileChange extends MasterRequest.Change {
   }
 
   /**
+   * Creates an empty file or a directory, which must not exist, together with its mode.
+   *
+   * @param options unused for a directory
+   */
+  @SentBy(CLIENT)
+  record CreateWithMode(
+      RequestId request,
+      String path,
+      boolean directory,
+      FileOptions options,
+      boolean parents,
+      List<Attribute> attributes,
+      int mode)
+      implements FileChange {
+    public CreateWithMode {
+      attributes = List.copyOf(attributes);
+    }
+
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V9;
+    }
+  }
+
+  /**
    * Creates or replaces a file with its whole content, in one step. A replaced file goes to the
    * trash, and the new one takes as much of its permissions as the user could set.
    *
@@ -146,6 +171,36 @@ public sealed interface FileChange extends MasterRequest.Change {
     public SetAttributes {
       set = List.copyOf(set);
       remove = List.copyOf(remove);
+    }
+  }
+
+  /**
+   * Like {@link SetAttributes}, with a condition and a new modification time in the same step.
+   *
+   * @param removePrefix the attributes whose names begin with it are removed too; empty for none
+   * @param touch whether the modification time becomes the leader's current time
+   * @param contentAttribute as in {@link PutFile}; it needs a condition with a length
+   * @param condition what must be at the path; null for no condition
+   */
+  @SentBy(CLIENT)
+  record UpdateAttributes(
+      RequestId request,
+      String path,
+      List<Attribute> set,
+      List<String> remove,
+      String removePrefix,
+      boolean touch,
+      @Nullable Attribute contentAttribute,
+      @Nullable Condition condition)
+      implements FileChange {
+    public UpdateAttributes {
+      set = List.copyOf(set);
+      remove = List.copyOf(remove);
+    }
+
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V9;
     }
   }
 

@@ -68,13 +68,24 @@ public record FileProperties(
    *
    * @param retention null if it had none of its own
    * @param retentionUser who set that retention; empty for an administrator
+   * @param policy null if it had none of its own, or below {@link FeatureLevel#V9}
    */
   public record Saved(
       boolean finished,
       @Nullable Retention retention,
       String retentionUser,
-      @Nullable Quota quota) {
+      @Nullable Quota quota,
+      @Nullable Policy policy) {
     public static final Saved NONE = new Saved(false, null, "", null);
+
+    /** Describes an original without a storage policy. */
+    public Saved(
+        boolean finished,
+        @Nullable Retention retention,
+        String retentionUser,
+        @Nullable Quota quota) {
+      this(finished, retention, retentionUser, quota, null);
+    }
   }
 
   /** A named value on a file or directory. */

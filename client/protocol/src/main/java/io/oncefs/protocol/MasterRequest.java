@@ -412,9 +412,15 @@ public sealed interface MasterRequest {
    * Lists the trash by path, and then oldest first.
    *
    * @param startAfter the last entry of the previous page; null for the first page
+   * @param prefix the listing is complete at the first path that does not begin with it. Masters
+   *     before version 0.3.0 ignore it.
    */
   @SentBy(CLIENT)
-  record ListTrash(@Nullable TrashMark startAfter, int max) implements Query {}
+  record ListTrash(@Nullable TrashMark startAfter, int max, String prefix) implements Query {
+    public ListTrash(@Nullable TrashMark startAfter, int max) {
+      this(startAfter, max, "");
+    }
+  }
 
   /**
    * The position of an entry in the trash.

@@ -2,6 +2,7 @@ package io.oncefs.wire;
 
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.Condition;
@@ -81,6 +82,17 @@ final class SampleFileMessages {
             SampleValues.WINDOW,
             -5),
         new SetAttributes(ID, "/f", ATTRIBUTES, List.of("old")),
+        new FileChange.CreateWithMode(ID, "/f", true, SampleValues.OPTIONS, true, ATTRIBUTES, 448),
+        new FileChange.UpdateAttributes(ID, "/f", List.of(), List.of(), "", false, null, null),
+        new FileChange.UpdateAttributes(
+            ID,
+            "/f",
+            ATTRIBUTES,
+            List.of("old"),
+            "user.",
+            true,
+            ATTRIBUTES.get(1),
+            new Condition(SampleValues.FILE, 7)),
         new SetModified(ID, "/f", -1),
         new SetReplication(ID, "/f", 4, 2),
         new SetRetention(ID, "/f", new Retention(0, 0)),
@@ -94,6 +106,7 @@ final class SampleFileMessages {
         new MasterRequest.ListQuotas(6),
         new MasterRequest.ListRetentions(7),
         new MasterRequest.SumUsage(0),
+        new MasterRequest.ListTrash(null, 1, "/d"),
         new MasterRequest.GetCapacity(),
         new MasterRequest.ListChunks(SampleValues.FILE, 0, 1, false, false));
   }
@@ -127,7 +140,12 @@ final class SampleFileMessages {
                 "",
                 null,
                 null,
-                new FileProperties.Saved(true, new Retention(1, 2), "ann", new Quota(3, 4)))),
+                new FileProperties.Saved(
+                    true,
+                    new Retention(1, 2),
+                    "ann",
+                    new Quota(3, 4),
+                    new FileProperties.Policy("cold", 5)))),
         new MasterReply.Quotas(
             List.of(
                 new MasterReply.QuotaEntry("/d", new Quota(1, 2), new FileProperties.Usage(3, 4))),

@@ -69,7 +69,7 @@ final class QueryAccess {
       FileId file = fileOf(describe.chunk());
       check.require(file != null && check.reach(file) != null, "may not use " + describe.chunk());
     } else if (request instanceof MasterRequest.ListTrash list) {
-      return visibleTrash(reply, list.max(), query);
+      return visibleTrash(reply, list, query);
     } else if (reply instanceof MasterReply.Transaction one) {
       check.require(
           owners.owns(check.user(), one.status()), "does not own transaction " + one.status().id());
@@ -104,20 +104,21 @@ final class QueryAccess {
   }
 
   /** The next page starts after the last entry, so a page is empty only if it is the last. */
-  private MasterReply visibleTrash(MasterReply first, int max, Function<Query, MasterReply> query) {
+  private MasterReply visibleTrash(
+      MasterReply first, MasterRequest.ListTrash request, Function<Query, MasterReply> query) {
     MasterReply reply = first;
     while (reply instanceof MasterReply.Trash page) {
       List<MasterReply.TrashEntry> visible =
           page.entries().stream().filter(this::controls).toList();
       if (page.complete() || page.entries().isEmpty() || !visible.isEmpty()) {
-        int count = Math.min(visible.size(), Math.max(1, max));
+        int count = Math.min(visible.size(), Math.max(1, request.max()));
         return new MasterReply.Trash(
             visible.subList(0, count),
             page.complete() && count == visible.size(),
             page.nextOrder());
       }
       MasterRequest.TrashMark last = page.entries().get(page.entries().size() - 1).mark();
-      reply = query.apply(new MasterRequest.ListTrash(last, Limits.PAGE_MAX));
+      reply = query.apply(new MasterRequest.ListTrash(last, Limits.PAGE_MAX, request.prefix()));
     }
     return reply;
   }

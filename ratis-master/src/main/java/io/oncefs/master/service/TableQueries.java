@@ -295,7 +295,9 @@ final class TableQueries {
     TrashKey from = after == null ? null : new TrashKey(after.path(), after.order() + 1);
     int max = page(request.max());
     List<TrashKey> keys =
-        Scans.keys(rows.rows(NamespaceTables.TRASH_BY_PATH).scan(from, null), max + 1);
+        Scans.keys(rows.rows(NamespaceTables.TRASH_BY_PATH).scan(from, null), max + 1).stream()
+            .takeWhile(key -> key.path().startsWith(request.prefix()))
+            .toList();
     List<TrashEntry> entries = new ArrayList<>();
     for (TrashKey key : keys.subList(0, Math.min(max, keys.size()))) {
       TrashRow row = rows.rows(NamespaceTables.TRASH).get(key.number());

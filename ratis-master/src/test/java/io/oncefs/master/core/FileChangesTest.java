@@ -30,6 +30,8 @@ import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.Condition;
@@ -42,6 +44,7 @@ import io.oncefs.protocol.FileChange.SetReplication;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileChange.Trim;
 import io.oncefs.protocol.FileChange.Truncate;
+import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
@@ -49,6 +52,7 @@ import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +64,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * File changes as the masters apply them. The simulator checks them together with readers and
@@ -223,6 +229,84 @@ class FileChangesTest {
     change(id -> new MasterRequest.Rename(id, "/f", "/d/f", false));
     state.apply(trim);
     assertEquals(100, row("/d/f").edits().firstOffset());
+  }
+
+  private FileProperties properties(String path) {
+    return state.read(rows -> new PropertyIndex(rows).of(row(path)));
+  }
+
+  /** Below level 9, masters of version 0.2.0 may be applying the same entries. */
+  @ParameterizedTest
+  @EnumSource(names = {"V8", "V9"})
+  void aReplacementAndASnapshotKeepWhatProtectsAFile(FeatureLevel level) {
+    state.apply(new Command.RaiseFeatureLevel(level));
+    FileProperties.Policy policy = new FileProperties.Policy(Tier.REPLICATED, 0);
+    List.of("/d/put", "/d/moved", "/d/strict", "/new", "/newer").forEach(state::create);
+    change(id -> new SetRetention(id, "/d", new Retention(0, 100)));
+    change(id -> new SetRetention(id, "/d/put", new Retention(0, 0)));
+    change(id -> new SetRetention(id, "/d/moved", new Retention(0, 200)));
+    change(id -> new SetRetention(id, "/d/strict", new Retention(0, 50)));
+    change(id -> new FileChange.SetPolicy(id, "/d/put", policy));
+    change(id -> new FileChange.SetPolicy(id, "/d/moved", policy));
+    change(id -> new CreateSnapshot(id, "/s", "/d"));
+
+    change(
+        id ->
+            new FileChange.PutFile(
+                id, "/d/put", Fixture.THREE, false, List.of(), null, true, null, Slice.EMPTY, 0));
+    change(id -> new MasterRequest.Rename(id, "/new", "/d/moved", true));
+    change(id -> new MasterRequest.Rename(id, "/newer", "/d/strict", true));
+
+    boolean kept = level == FeatureLevel.V9;
+    for (String path : List.of("/d/put", "/d/moved")) {
+      assertEquals(
+          kept ? List.of(path, path) : List.of("/d", ""),
+          List.of(properties(path).retentionPath(), properties(path).policyPath()));
+    }
+    assertEquals("/d", properties("/d/strict").retentionPath());
+    assertEquals(kept ? policy : null, properties("/s/put").saved().policy());
+  }
+
+  @Test
+  void anUpdateOfAttributesNeedsNoSealAndChangesNothingIfItIsRefused() {
+    state.apply(new Command.RaiseFeatureLevel(FeatureLevel.V9));
+    FileId file = state.create("/f");
+    open("/f");
+    Function<String, List<FileProperties.Attribute>> named =
+        name -> List.of(new FileProperties.Attribute(name, Slice.EMPTY));
+    change(id -> new SetAttributes(id, "/f", named.apply("p.old"), List.of()));
+    FileRow before = row("/f");
+    state.advance(5);
+
+    FileChange.Condition other =
+        new FileChange.Condition(FileRow.ROOT, FileChange.Condition.ANY_LENGTH);
+    assertEquals(
+        Code.PRECONDITION_FAILED,
+        code(
+            change(
+                id ->
+                    new FileChange.UpdateAttributes(
+                        id, "/f", List.of(), List.of(), "p.", true, null, other))));
+    List<FileProperties.Attribute> tooLarge =
+        List.of(new FileProperties.Attribute("large", Slice.of(new byte[64 << 10])));
+    assertEquals(
+        Code.LIMIT,
+        code(
+            change(
+                id ->
+                    new FileChange.UpdateAttributes(
+                        id, "/f", tooLarge, List.of(), "p.", true, null, null))));
+    assertEquals(
+        List.of(before, named.apply("p.old")), List.of(row("/f"), properties("/f").attributes()));
+
+    FileChange.Condition same = new FileChange.Condition(file, FileChange.Condition.ANY_LENGTH);
+    change(
+        id ->
+            new FileChange.UpdateAttributes(
+                id, "/f", named.apply("p.new"), List.of(), "p.", true, null, same));
+    assertEquals(
+        List.of(before.modified(state.nowMillis()), named.apply("p.new")),
+        List.of(row("/f"), properties("/f").attributes()));
   }
 
   @Test

@@ -42,6 +42,21 @@ class EmptiedTrashTest {
         MasterReply.Status.class);
   }
 
+  @Test
+  void aListingEndsAfterItsPrefix() {
+    for (String path : List.of("/a/1", "/a/2", "/b/1", "/b/2")) {
+      cluster.create(path);
+      delete(path);
+    }
+
+    MasterReply.Trash page =
+        cluster.ask(
+            1,
+            new MasterRequest.ListTrash(new MasterRequest.TrashMark("/a", 0), 2, "/a"),
+            MasterReply.Trash.class);
+    assertEquals(List.of(2, true), List.of(page.entries().size(), page.complete()));
+  }
+
   private void delete(String path) {
     cluster.ask(
         1,

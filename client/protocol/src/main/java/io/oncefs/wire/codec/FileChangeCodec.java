@@ -9,6 +9,7 @@ import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.Condition;
 import io.oncefs.protocol.FileChange.CreateSnapshot;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
+import io.oncefs.protocol.FileChange.CreateWithMode;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.FileChange.DeleteSnapshot;
 import io.oncefs.protocol.FileChange.PutFile;
@@ -20,6 +21,7 @@ import io.oncefs.protocol.FileChange.SetReplication;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileChange.Trim;
 import io.oncefs.protocol.FileChange.Truncate;
+import io.oncefs.protocol.FileChange.UpdateAttributes;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Policy;
@@ -30,6 +32,7 @@ import io.oncefs.protocol.security.Permission;
 import io.oncefs.wire.proto.ConcatProto;
 import io.oncefs.wire.proto.ConditionProto;
 import io.oncefs.wire.proto.CreateWithAttributesProto;
+import io.oncefs.wire.proto.CreateWithModeProto;
 import io.oncefs.wire.proto.DeleteIfProto;
 import io.oncefs.wire.proto.FileChangeRequest;
 import io.oncefs.wire.proto.FileChangeRequest.ChangeCase;
@@ -40,6 +43,7 @@ import io.oncefs.wire.proto.SetAttributesProto;
 import io.oncefs.wire.proto.SetPolicyProto;
 import io.oncefs.wire.proto.SetQuotaProto;
 import io.oncefs.wire.proto.SetRetentionProto;
+import io.oncefs.wire.proto.UpdateAttributesProto;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -147,6 +151,16 @@ final class FileChangeCodec {
                       path,
                       PropertiesCodec.read(from.getSetAttributes().getSetList()),
                       from.getSetAttributes().getRemoveList())),
+          new Codec<>(
+              CreateWithMode.class,
+              ChangeCase.CREATE_WITH_MODE,
+              (change, to) -> to.setCreateWithMode(write(change)),
+              (request, path, from) -> read(request, path, from.getCreateWithMode())),
+          new Codec<>(
+              UpdateAttributes.class,
+              ChangeCase.UPDATE_ATTRIBUTES,
+              (change, to) -> to.setUpdateAttributes(write(change)),
+              (request, path, from) -> read(request, path, from.getUpdateAttributes())),
           new Codec<>(
               SetModified.class,
               ChangeCase.SET_MODIFIED_MILLIS,
@@ -283,6 +297,57 @@ final class FileChangeCodec {
         from.hasCondition() ? read(from.getCondition()) : null,
         ByteStrings.read(from.getContent()),
         from.getCrc32C());
+  }
+
+  private static CreateWithModeProto write(CreateWithMode create) {
+    CreateWithModeProto.Builder to =
+        CreateWithModeProto.newBuilder().setDirectory(create.directory()).setMode(create.mode());
+    to.getEntryBuilder()
+        .setOptions(FileCodec.write(create.options()))
+        .setParents(create.parents())
+        .addAllAttributes(PropertiesCodec.write(create.attributes()));
+    return to.build();
+  }
+
+  private static CreateWithMode read(RequestId request, String path, CreateWithModeProto from) {
+    return new CreateWithMode(
+        request,
+        path,
+        from.getDirectory(),
+        FileCodec.read(from.getEntry().getOptions()),
+        from.getEntry().getParents(),
+        PropertiesCodec.read(from.getEntry().getAttributesList()),
+        from.getMode());
+  }
+
+  private static UpdateAttributesProto write(UpdateAttributes update) {
+    UpdateAttributesProto.Builder to =
+        UpdateAttributesProto.newBuilder()
+            .setRemovePrefix(update.removePrefix())
+            .setTouch(update.touch());
+    to.getAttributesBuilder()
+        .addAllSet(PropertiesCodec.write(update.set()))
+        .addAllRemove(update.remove());
+    Attribute attribute = update.contentAttribute();
+    if (attribute != null) {
+      to.setContentAttribute(PropertiesCodec.write(List.of(attribute)).get(0));
+    }
+    Condition condition = update.condition();
+    return (condition == null ? to : to.setCondition(write(condition))).build();
+  }
+
+  private static UpdateAttributes read(RequestId request, String path, UpdateAttributesProto from) {
+    return new UpdateAttributes(
+        request,
+        path,
+        PropertiesCodec.read(from.getAttributes().getSetList()),
+        from.getAttributes().getRemoveList(),
+        from.getRemovePrefix(),
+        from.getTouch(),
+        from.hasContentAttribute()
+            ? PropertiesCodec.read(List.of(from.getContentAttribute())).get(0)
+            : null,
+        from.hasCondition() ? read(from.getCondition()) : null);
   }
 
   private static SetRetentionProto write(@Nullable Retention retention) {

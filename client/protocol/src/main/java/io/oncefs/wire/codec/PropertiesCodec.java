@@ -132,6 +132,10 @@ final class PropertiesCodec {
     if (quota != null) {
       to.setQuota(write(quota.names(), quota.bytes()));
     }
+    Policy policy = saved.policy();
+    if (policy != null) {
+      to.setPolicy(write(policy));
+    }
     return to.build();
   }
 
@@ -140,7 +144,8 @@ final class PropertiesCodec {
         from.getFinished(),
         from.hasRetention() ? read(from.getRetention()) : null,
         from.getRetentionUser(),
-        from.hasQuota() ? new Quota(from.getQuota().getNames(), from.getQuota().getBytes()) : null);
+        from.hasQuota() ? new Quota(from.getQuota().getNames(), from.getQuota().getBytes()) : null,
+        from.hasPolicy() ? read(from.getPolicy()) : null);
   }
 
   static SnapshotsReply write(MasterReply.Snapshots reply) {

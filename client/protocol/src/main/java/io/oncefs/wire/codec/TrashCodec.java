@@ -15,7 +15,8 @@ final class TrashCodec {
   private TrashCodec() {}
 
   static ListTrashRequest write(ListTrash list) {
-    ListTrashRequest.Builder message = ListTrashRequest.newBuilder().setMax(list.max());
+    ListTrashRequest.Builder message =
+        ListTrashRequest.newBuilder().setMax(list.max()).setPrefix(list.prefix());
     TrashMark startAfter = list.startAfter();
     if (startAfter != null) {
       message.setStartAfter(write(startAfter));
@@ -26,7 +27,8 @@ final class TrashCodec {
   static ListTrash read(ListTrashRequest list) {
     return new ListTrash(
         list.hasStartAfter() ? read(true, list.getStartAfter()) : null,
-        FieldChecks.within(1, Limits.PAGE_MAX, "list_trash.max", list.getMax()));
+        FieldChecks.within(1, Limits.PAGE_MAX, "list_trash.max", list.getMax()),
+        FieldChecks.path(list.getPrefix()));
   }
 
   private static TrashMarkProto write(TrashMark mark) {

@@ -78,11 +78,19 @@ public final class PropertyIndex {
           || (covers(each, row)
               && (imposed == null
                   || permissionOf(row).isOwnedBy(user)
-                  || keepsNoMore(own, imposed)))) {
+                  || keepsNoMore(own.row().retention(), imposed.row().retention())))) {
         return own;
       }
     }
     return null;
+  }
+
+  /** Whether a retention keeps at least everything that the one which applies to a row keeps. */
+  public boolean keepsAtLeastAsMuch(FileProperties.Retention retention, FileRow row) {
+    AppliedRetention applied = retention(row);
+    return keepsNoMore(
+        applied == null ? new FileProperties.Retention(0, 0) : applied.row().retention(),
+        retention);
   }
 
   /** Whether the row has a retention of its own that an administrator set. */
@@ -97,9 +105,8 @@ public final class PropertyIndex {
         Objects.requireNonNull(source.rows(NamespaceTables.RETENTION).get(holder.id())));
   }
 
-  private static boolean keepsNoMore(AppliedRetention one, AppliedRetention other) {
-    FileProperties.Retention limits = one.row().retention();
-    FileProperties.Retention bounds = other.row().retention();
+  private static boolean keepsNoMore(
+      FileProperties.Retention limits, FileProperties.Retention bounds) {
     return isWithin(limits.maxAgeMillis(), bounds.maxAgeMillis())
         && isWithin(limits.maxBytes(), bounds.maxBytes());
   }
@@ -180,7 +187,10 @@ public final class PropertyIndex {
         row.edits().access() == Access.FINISHED,
         retention == null ? null : retention.retention(),
         user == null ? "" : user.name(),
-        source.rows(NamespaceTables.QUOTAS).get(row.id()));
+        source.rows(NamespaceTables.QUOTAS).get(row.id()),
+        Counters.level(source).includes(FeatureLevel.V9)
+            ? source.rows(NamespaceTables.POLICIES).get(row.id())
+            : null);
   }
 
   /** Returns null if the row's snapshot was begun before feature level 4. */

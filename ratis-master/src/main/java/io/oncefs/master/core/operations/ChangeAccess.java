@@ -67,6 +67,7 @@ final class ChangeAccess {
   static {
     simple(CreateFile.class, (c, check) -> check.create(c.path()));
     simple(CreateWithAttributes.class, (c, check) -> check.create(c.path()));
+    simple(FileChange.CreateWithMode.class, (c, check) -> check.create(c.path()));
     simple(PutFile.class, ChangeAccess::put);
     simple(MakeDirectory.class, (c, check) -> check.create(c.path()));
     simple(Rename.class, ChangeAccess::rename);
@@ -81,6 +82,7 @@ final class ChangeAccess {
     simple(SetModified.class, (c, check) -> check.access(c.path(), WRITE));
     simple(SetReplication.class, (c, check) -> check.access(c.path(), WRITE));
     simple(SetAttributes.class, ChangeAccess::setAttributes);
+    simple(FileChange.UpdateAttributes.class, ChangeAccess::setAttributes);
     simple(Concat.class, ChangeAccess::concat);
     simple(Clone.class, (c, check) -> check.access(c.source(), READ).create(c.path()));
     simple(CreateSnapshot.class, (c, check) -> check.own(c.source()).create(c.path()));
@@ -153,7 +155,7 @@ final class ChangeAccess {
     change.sources().forEach(source -> check.access(source, READ).remove(source));
   }
 
-  private static void setAttributes(SetAttributes change, AccessCheck check) {
+  private static void setAttributes(FileChange change, AccessCheck check) {
     FileRow found = check.access(change.path(), WRITE).traverse(change.path());
     if (found != null && check.index().of(found).isSticky()) {
       check.own(change.path());

@@ -25,6 +25,7 @@ final class ChangeEvents {
           MasterRequest.Touch.class,
           FileChange.SetModified.class,
           FileChange.SetAttributes.class,
+          FileChange.UpdateAttributes.class,
           FileChange.SetReplication.class,
           FileChange.SetRetention.class,
           FileChange.SetPolicy.class,

@@ -72,6 +72,8 @@ public final class NamespaceOperations {
           row(CreateWithAttributes.class, new CreateWithAttributesOperation()),
           row(PutFile.class, new PutFileOperation(null)),
           row(SetAttributes.class, new SetAttributesOperation()),
+          row(FileChange.CreateWithMode.class, new CreateWithModeOperation()),
+          row(FileChange.UpdateAttributes.class, new UpdateAttributesOperation()),
           row(SetModified.class, new SetModifiedOperation()),
           row(SetReplication.class, new SetReplicationOperation()),
           row(SetRetention.class, new SetRetentionOperation()),

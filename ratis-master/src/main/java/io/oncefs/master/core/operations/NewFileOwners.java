@@ -7,6 +7,7 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.FileChange.CreateWithMode;
 import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.MasterRequest.Change;
 import io.oncefs.protocol.security.Permission;
@@ -38,6 +39,9 @@ final class NewFileOwners {
       if (change instanceof Clone clone) {
         int mode = index.of(context.walk(clone.source()).deepest()).mode();
         fresh = new Permission(fresh.owner(), fresh.group(), mode);
+      } else if (change instanceof CreateWithMode create
+          && row.id().equals(context.walk(create.path()).deepest().id())) {
+        fresh = new Permission(fresh.owner(), fresh.group(), create.mode());
       }
       if (!fresh.equals(index.of(row))) {
         namespace.set(NamespaceTables.PERMISSIONS, row.id(), fresh);

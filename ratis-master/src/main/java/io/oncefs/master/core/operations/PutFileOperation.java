@@ -74,6 +74,7 @@ final class PutFileOperation implements NamespaceOperation<PutFile> {
             put, each -> each.boundTo(file.id(), file.sealedLength(), file.modifiedMillis())));
     if (replaced != null) {
       NewFileOwners.takeOver(file, replaced, context);
+      ReplacedProperties.passOn(replaced.id(), file, context);
     }
     return OperationContext.status(put.path(), file);
   }

@@ -35,7 +35,7 @@ final class RenameOperation implements NamespaceOperation<Rename> {
     FileRow existing = target.found();
     if (existing != null) {
       return change.replace()
-          ? replace(namespace, moving, from, existing, to, now)
+          ? replace(context, moving, from, existing, to, now)
           : new Refused(Code.ALREADY_EXISTS, to + " already exists");
     }
     if (to.isWithin(from)) {
@@ -64,12 +64,13 @@ final class RenameOperation implements NamespaceOperation<Rename> {
   }
 
   private static Result replace(
-      Namespace namespace,
+      OperationContext context,
       FileRow moving,
       FilePath from,
       FileRow existing,
       FilePath to,
       Stamp now) {
+    Namespace namespace = context.namespace();
     if (existing.id().equals(moving.id())) {
       return Namespace.entry(to, moving);
     }
@@ -89,7 +90,9 @@ final class RenameOperation implements NamespaceOperation<Rename> {
     }
     namespace.moveToTrash(existing, to, now);
     FileRow parent = namespace.tree().existing(Namespace.parentOf(existing));
-    return Namespace.entry(to, move(namespace, moving, parent, to, now.wallMillis()));
+    FileRow moved = move(namespace, moving, parent, to, now.wallMillis());
+    ReplacedProperties.passOn(existing.id(), moved, context);
+    return Namespace.entry(to, moved);
   }
 
   private static FileRow move(

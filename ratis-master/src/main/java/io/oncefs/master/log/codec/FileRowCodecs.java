@@ -16,6 +16,7 @@ import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.FileLayout.Cut;
 import io.oncefs.protocol.FileLayout.Truncations;
 import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Policy;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileProperties.Saved;
@@ -148,6 +149,10 @@ public final class FileRowCodecs {
     if (quota != null) {
       to.getQuotaBuilder().setNames(quota.names()).setBytes(quota.bytes());
     }
+    Policy policy = saved.policy();
+    if (policy != null) {
+      to.setPolicyTier(policy.tier()).setPolicyAfterMillis(policy.afterMillis());
+    }
     return to.build();
   }
 
@@ -159,7 +164,10 @@ public final class FileRowCodecs {
             ? new Retention(retention.getMaxAgeMillis(), retention.getMaxBytes())
             : null,
         from.getRetentionUser(),
-        from.hasQuota() ? new Quota(from.getQuota().getNames(), from.getQuota().getBytes()) : null);
+        from.hasQuota() ? new Quota(from.getQuota().getNames(), from.getQuota().getBytes()) : null,
+        from.getPolicyTier().isEmpty()
+            ? null
+            : new Policy(from.getPolicyTier(), from.getPolicyAfterMillis()));
   }
 
   private static TableRows.AttributesRow write(List<Attribute> attributes) {

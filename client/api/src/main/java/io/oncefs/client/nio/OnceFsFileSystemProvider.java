@@ -19,6 +19,7 @@ import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystemAlreadyExistsException;
 import java.nio.file.FileSystemNotFoundException;
+import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NotLinkException;
 import java.nio.file.OpenOption;
@@ -49,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OnceFsFileSystemProvider extends FileSystemProvider {
   static final String SCHEME = "oncefs";
+
+  /** Leaves room for providers that wrap this one. */
+  private static final int CALLERS_MAX = 8;
 
   private final Map<String, ClusterFileSystem> fileSystems = new ConcurrentHashMap<>();
 
@@ -125,7 +129,25 @@ public final class OnceFsFileSystemProvider extends FileSystemProvider {
       throw new IllegalArgumentException("an output stream cannot read " + path);
     }
     all.add(WRITE);
-    return WriteChannel.open(ClusterPath.of(path), OpenOptions.of(all), null).outputStream();
+    return WriteChannel.open(ClusterPath.of(path), OpenOptions.of(all), null)
+        .outputStream(isCalledByFilesWrite());
+  }
+
+  /**
+   * Whether {@link Files#write} is opening a stream. It passes its bytes on in pieces of 8 KiB,
+   * between which other writers must not append. No option tells it from a stream that stays open,
+   * whose writes must not wait for later ones.
+   */
+  private static boolean isCalledByFilesWrite() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames
+                    .limit(CALLERS_MAX)
+                    .anyMatch(
+                        each ->
+                            each.getClassName().equals(Files.class.getName())
+                                && each.getMethodName().equals("write")));
   }
 
   @Override
@@ -156,9 +178,10 @@ public final class OnceFsFileSystemProvider extends FileSystemProvider {
     ClusterPath.of(directory)
         .run(
             (fs, at) -> {
-              fs.mkdir(at);
-              if (mode != null) {
-                fs.chmod(at, mode);
+              if (mode == null) {
+                fs.mkdir(at);
+              } else {
+                fs.mkdir(at, mode);
               }
             });
   }

@@ -40,17 +40,18 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
       throw new UnsupportedOperationException("ATOMIC_MOVE is not an option of a copy");
     }
     try {
-      copy(source.stat(), options.contains(COPY_ATTRIBUTES));
+      FileInfo file = source.stat();
+      FileInfo existing = findTarget();
+      if (!isSame(file, existing)) {
+        copy(file, existing, options.contains(COPY_ATTRIBUTES));
+      }
     } catch (OnceFsException failed) {
       throw Errors.convert(source, target, failed);
     }
   }
 
-  private void copy(FileInfo file, boolean withAttributes) throws IOException {
-    FileInfo existing = findTarget();
-    if (isSame(file, existing)) {
-      return;
-    }
+  private void copy(FileInfo file, @Nullable FileInfo existing, boolean withAttributes)
+      throws IOException {
     checkReplaceable(existing, options.contains(REPLACE_EXISTING));
     OnceFs from = source.getFileSystem().client();
     OnceFs to = target.getFileSystem().client();
@@ -58,8 +59,9 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     FilePermissions permissions = from.permissions(file.path());
     if (file.directory()) {
       delete(existing);
-      to.mkdir(path);
-      to.chmod(path, permissions.mode());
+      to.mkdir(path, permissions.mode());
+    } else if (isWithinOneFileSystem() && existing != null && !existing.directory()) {
+      replaceByClone(to, file);
     } else if (isWithinOneFileSystem()) {
       if (existing != null) {
         // An unreadable source must not cost the target.
@@ -76,7 +78,38 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     }
   }
 
-  /** Replaces a file atomically, because both file systems may be the same cluster. */
+  /**
+   * The clone takes over the storage policy and the retention of the file, but keeps its own mode.
+   */
+  private void replaceByClone(OnceFs fs, FileInfo file) throws IOException {
+    String temporary = temporaryBeside(fs, target.clientPath());
+    fs.clone(file.path(), temporary);
+    int mode;
+    try {
+      mode = fs.permissions(temporary).mode();
+      fs.replace(temporary, target.clientPath());
+    } catch (OnceFsException failed) {
+      try {
+        discard(fs, temporary);
+      } catch (OnceFsException stays) {
+        failed.addSuppressed(stays);
+      }
+      throw failed;
+    }
+    if (fs.permissions(target.clientPath()).mode() != mode) {
+      fs.chmod(target.clientPath(), mode);
+    }
+  }
+
+  private static String temporaryBeside(OnceFs fs, String path) {
+    return fs.newFile(path).upload().temporaryPath();
+  }
+
+  private static void discard(OnceFs fs, String temporary) throws OnceFsException {
+    fs.delete(temporary, false);
+    fs.emptyTrash(temporary);
+  }
+
   private void upload(OnceFs from, FileInfo file, @Nullable FileInfo existing, int mode)
       throws IOException {
     if (existing != null && existing.directory()) {
@@ -91,18 +124,18 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
   void move() throws IOException {
     FileInfo file = source.stat();
     try {
+      FileInfo existing = findTarget();
       if (isWithinOneFileSystem()) {
-        rename(file);
+        rename(file, existing);
       } else {
-        copyAndDelete(file);
+        copyAndDelete(file, existing);
       }
     } catch (OnceFsException failed) {
       throw Errors.convert(source, target, failed);
     }
   }
 
-  private void rename(FileInfo file) throws IOException {
-    FileInfo existing = findTarget();
+  private void rename(FileInfo file, @Nullable FileInfo existing) throws IOException {
     if (isSame(file, existing)) {
       return;
     }
@@ -125,16 +158,18 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     fs.rename(file.path(), path);
   }
 
-  private void copyAndDelete(FileInfo file) throws IOException {
+  private void copyAndDelete(FileInfo file, @Nullable FileInfo existing) throws IOException {
     if (options.contains(ATOMIC_MOVE)) {
       throw notAtomic("the paths are in different file systems");
+    } else if (isSame(file, existing)) {
+      return;
     }
     OnceFs from = source.getFileSystem().client();
     if (file.directory() && !from.list(file.path(), "", 1).isEmpty()) {
       throw new DirectoryNotEmptyException(source.toString());
     }
-    copy(file, true);
-    // Keeps a source that has grown, or that the copy has replaced.
+    copy(file, existing, true);
+    // Keeps a source that has grown.
     from.delete(
         file.path(),
         false,
@@ -147,8 +182,28 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     return source.getFileSystem().equals(target.getFileSystem());
   }
 
-  private boolean isSame(FileInfo file, @Nullable FileInfo existing) {
-    return existing != null && existing.id() == file.id() && isWithinOneFileSystem();
+  private boolean isSame(FileInfo file, @Nullable FileInfo existing) throws IOException {
+    return existing != null
+        && existing.id() == file.id()
+        && (isWithinOneFileSystem()
+            || (existing.path().equals(file.path())
+                && existing.createdMillis() == file.createdMillis()
+                && isOneCluster()));
+  }
+
+  /**
+   * Whether two file systems name one cluster by different addresses. A cluster that was restored
+   * from a backup of the other has the same files, so only a new file can tell.
+   */
+  private boolean isOneCluster() throws IOException {
+    OnceFs to = target.getFileSystem().client();
+    String probe = temporaryBeside(to, target.clientPath());
+    to.newFile(probe).parents(false).create();
+    try {
+      return source.getFileSystem().client().exists(probe);
+    } finally {
+      discard(to, probe);
+    }
   }
 
   private @Nullable FileInfo findTarget() throws IOException {

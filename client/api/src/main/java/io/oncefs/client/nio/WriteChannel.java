@@ -2,6 +2,7 @@ package io.oncefs.client.nio;
 
 import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.AppendStream;
+import io.oncefs.client.FileBuilder;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.IsADirectory;
 import io.oncefs.client.NotFound;
@@ -15,6 +16,7 @@ import java.nio.channels.NonReadableChannelException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessMode;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +28,15 @@ import org.slf4j.LoggerFactory;
  * acknowledgement, unless the options ask for that. {@link #size} and {@link #close} do.
  *
  * <p>With {@code APPEND}, a write of up to 1 MiB is one record, so other writers cannot split it.
- * Otherwise writes are buffered, and closing seals the last chunk, because most files are never
- * appended to.
+ * Otherwise writes are buffered, and are stored only at the channel's position: they fail if
+ * another writer has moved the end of the file. Closing then seals the last chunk, because most
+ * files are never appended to.
  */
 final class WriteChannel implements SeekableByteChannel {
   private static final Logger LOG = LoggerFactory.getLogger(WriteChannel.class);
 
   private static final int COPY_BYTES = 64 << 10;
+  private static final int ATTEMPTS_MAX = 10;
   private static final int OWNER_READ_WRITE = 0b110_000_000;
 
   private final ClusterPath path;
@@ -40,8 +44,13 @@ final class WriteChannel implements SeekableByteChannel {
   private final OpenOptions options;
   private final AppendStream out;
 
-  /** The mode to set at the end; null to leave it. */
+  /**
+   * The mode of a new file that its owner could not write; otherwise null. The owner has read and
+   * write permission from the first write until the channel is closed.
+   */
   private final @Nullable Integer finalMode;
+
+  private boolean modeWidened;
 
   private long position;
 
@@ -57,40 +66,49 @@ final class WriteChannel implements SeekableByteChannel {
     this.id = file.id();
     this.options = options;
     this.finalMode = finalMode;
-    this.end = file.length();
+
     this.out = path.call((fs, at) -> fs.appender(file.id()).open().outputStream());
+    setEnd(file.length());
   }
 
   /**
    * Opens a channel.
    *
-   * @param mode for a new file; null for the default. Its owner can read and write until the
-   *     channel is closed.
+   * @param mode for a new file; null for the default
    */
   static WriteChannel open(ClusterPath path, OpenOptions options, @Nullable Integer mode)
       throws IOException {
-    FileInfo file =
-        path.call((fs, at) -> Optional.ofNullable(create(fs, at, options))).orElse(null);
-    Integer finalMode = null;
-    if (file == null) {
-      file = existing(path, options);
-    } else if (mode != null) {
-      path.run((fs, at) -> fs.chmod(at, mode | OWNER_READ_WRITE));
-      finalMode = (mode & OWNER_READ_WRITE) == OWNER_READ_WRITE ? null : mode;
+    for (int attempt = 1; ; attempt++) {
+      FileInfo created =
+          path.call((fs, at) -> Optional.ofNullable(create(fs, at, options, mode))).orElse(null);
+      boolean restricted =
+          created != null && mode != null && (mode & OWNER_READ_WRITE) != OWNER_READ_WRITE;
+      try {
+        WriteChannel channel =
+            new WriteChannel(
+                path,
+                created != null ? created : existing(path, options),
+                options,
+                restricted ? mode : null);
+        path.getFileSystem().writers().add(channel);
+        return channel;
+      } catch (NoSuchFileException deletedMeanwhile) {
+        if (!options.create() || options.createNew() || attempt == ATTEMPTS_MAX) {
+          throw deletedMeanwhile;
+        }
+      }
     }
-    WriteChannel channel = new WriteChannel(path, file, options, finalMode);
-    path.getFileSystem().writers().add(channel);
-    return channel;
   }
 
   /** Returns null if an existing file is to be used. */
-  private static @Nullable FileInfo create(OnceFs fs, String path, OpenOptions options)
-      throws OnceFsException {
+  private static @Nullable FileInfo create(
+      OnceFs fs, String path, OpenOptions options, @Nullable Integer mode) throws OnceFsException {
     if (!options.createNew() && (!options.create() || fs.exists(path))) {
       return null;
     }
     try {
-      return fs.newFile(path).parents(false).create();
+      FileBuilder file = fs.newFile(path).parents(false);
+      return (mode == null ? file : file.mode(mode)).create();
     } catch (AlreadyExists | IsADirectory exists) {
       if (options.createNew()) {
         throw new AlreadyExists(path + " already exists");
@@ -108,8 +126,13 @@ final class WriteChannel implements SeekableByteChannel {
     return path.stat();
   }
 
-  /** Returns a stream over this channel, whose {@code flush} waits until the bytes are durable. */
-  OutputStream outputStream() {
+  /**
+   * Returns a stream over this channel, whose {@code flush} waits until the bytes are durable.
+   *
+   * @param oneWrite whether all writes to the stream are parts of one, so that they are sent
+   *     together
+   */
+  OutputStream outputStream(boolean oneWrite) {
     return new OutputStream() {
       @Override
       public void write(int value) throws IOException {
@@ -118,7 +141,7 @@ final class WriteChannel implements SeekableByteChannel {
 
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
-        WriteChannel.this.write(ByteBuffer.wrap(bytes, offset, length));
+        WriteChannel.this.write(ByteBuffer.wrap(bytes, offset, length), !oneWrite);
       }
 
       @Override
@@ -134,7 +157,14 @@ final class WriteChannel implements SeekableByteChannel {
   }
 
   @Override
-  public synchronized int write(ByteBuffer source) throws IOException {
+  public int write(ByteBuffer source) throws IOException {
+    return write(source, true);
+  }
+
+  /**
+   * @param complete false if this is only a part of a write, which is sent with the others
+   */
+  private synchronized int write(ByteBuffer source, boolean complete) throws IOException {
     checkOpen();
     int count = source.remaining();
     if (count > 0 && !options.append() && position != end) {
@@ -147,15 +177,18 @@ final class WriteChannel implements SeekableByteChannel {
               + position
               + "; open it with APPEND or TRUNCATE_EXISTING");
     }
+    if (count > 0) {
+      widenMode();
+    }
     try {
       while (source.hasRemaining()) {
         byte[] bytes = new byte[Math.min(COPY_BYTES, source.remaining())];
         source.get(bytes);
         out.write(bytes, 0, bytes.length);
       }
-      if (options.sync()) {
+      if (complete && options.sync()) {
         out.sync();
-      } else if (options.append()) {
+      } else if (complete && options.append()) {
         out.flush();
       }
     } catch (OnceFsException failed) {
@@ -164,6 +197,21 @@ final class WriteChannel implements SeekableByteChannel {
     position += count;
     end += count;
     return count;
+  }
+
+  private void widenMode() throws IOException {
+    if (finalMode != null && !modeWidened) {
+      int mode = finalMode | OWNER_READ_WRITE;
+      path.run((fs, at) -> fs.chmod(fs.stat(id).path(), mode));
+      modeWidened = true;
+    }
+  }
+
+  private void setEnd(long length) throws IOException {
+    end = length;
+    if (!options.append()) {
+      path.run((fs, at) -> out.continueAt(length));
+    }
   }
 
   /** Does nothing on a closed channel, because wrappers flush when they are closed. */
@@ -198,7 +246,7 @@ final class WriteChannel implements SeekableByteChannel {
   public synchronized long size() throws IOException {
     checkOpen();
     sync();
-    end = path.call((fs, at) -> fs.stat(id)).length();
+    setEnd(path.call((fs, at) -> fs.stat(id)).length());
     return end;
   }
 
@@ -209,7 +257,7 @@ final class WriteChannel implements SeekableByteChannel {
     }
     if (size < size()) {
       path.run((fs, at) -> fs.truncate(fs.stat(id).path(), size));
-      end = size;
+      setEnd(size);
     }
     position = Math.min(position, size);
     return this;
@@ -241,7 +289,7 @@ final class WriteChannel implements SeekableByteChannel {
         seal(fs);
       }
     }
-    if (finalMode != null) {
+    if (finalMode != null && modeWidened) {
       fs.chmod(fs.stat(id).path(), finalMode);
     }
   }

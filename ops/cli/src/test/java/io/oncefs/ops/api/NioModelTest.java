@@ -7,22 +7,32 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.PreconditionFailed;
+import io.oncefs.client.Truncated;
 import io.oncefs.ops.cli.SharedCluster;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +41,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -41,6 +57,8 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the {@code java.nio.file} provider with the default file system on random operations.
@@ -53,6 +71,7 @@ class NioModelTest {
   private static final int SEEDS = Integer.getInteger("oncefs.test.nio.seeds", 3);
   private static final int STEPS = 200;
   private static final int KINDS = 16;
+  private static final int WRITERS = 4;
 
   private static FileSystem oncefs;
 
@@ -237,6 +256,146 @@ class NioModelTest {
       }
     }
     return entries;
+  }
+
+  /**
+   * Several writers open one file at once, while a reader reads it. Each writes whole lines, in all
+   * the ways that promise not to split them. Appends all succeed. Any other write goes to offset 0
+   * or fails.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "APPEND",
+        "CREATE APPEND",
+        "CREATE APPEND SYNC",
+        "CREATE_NEW APPEND",
+        "CREATE_NEW WRITE",
+        "WRITE",
+        "CREATE WRITE",
+        "CREATE WRITE DSYNC",
+        "TRUNCATE_EXISTING WRITE",
+        "CREATE TRUNCATE_EXISTING WRITE"
+      })
+  void concurrentWritersAndReadersSeeWholeWrites(String mode) throws Exception {
+    Set<OpenOption> options =
+        Stream.of(mode.split(" ", -1)).map(StandardOpenOption::valueOf).collect(Collectors.toSet());
+    boolean appends = options.contains(APPEND) && !options.contains(CREATE_NEW);
+    Random random = new Random(mode.hashCode());
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      for (int round = 0; round < SEEDS; round++) {
+        Path file = oncefs.getPath("/" + mode + round);
+        if (!mode.contains("CREATE")) {
+          Files.createFile(file);
+        }
+        AtomicBoolean done = new AtomicBoolean();
+        Future<Set<String>> reader =
+            threads.submit(() -> readUntil(done, file, mode.contains("TRUNCATE")));
+        CyclicBarrier start = new CyclicBarrier(WRITERS);
+        List<Callable<List<String>>> writers = new ArrayList<>();
+        for (int writer = 0; writer < WRITERS; writer++) {
+          String name = "w" + writer;
+          Random own = new Random(random.nextLong());
+          writers.add(
+              () -> {
+                start.await();
+                return writeLines(file, options, name, appends ? 4 : 1, own);
+              });
+        }
+        List<List<String>> written = new ArrayList<>();
+        try {
+          for (Future<List<String>> each : threads.invokeAll(writers)) {
+            written.add(each.get());
+          }
+        } finally {
+          done.set(true);
+        }
+
+        String content = Files.readString(file);
+        List<String> all = written.stream().flatMap(List::stream).toList();
+        List<String> lines = content.lines().toList();
+        if (appends) {
+          assertEquals(4 * WRITERS, lines.size());
+          written.forEach(
+              own ->
+                  assertTrue(
+                      own.equals(lines.stream().filter(own::contains).toList()),
+                      "a line is split or out of order"));
+        } else {
+          assertTrue(
+              lines.size() == 1 && all.containsAll(lines), "the file is not one successful write");
+          assertTrue(
+              all.size() == 1 || mode.contains("TRUNCATE"), "several writers have succeeded");
+        }
+        for (String seen : reader.get()) {
+          boolean whole = seen.isEmpty() || seen.endsWith("\n");
+          assertTrue(
+              whole
+                  && (mode.contains("TRUNCATE")
+                      ? seen.lines().count() <= 1 && all.containsAll(seen.lines().toList())
+                      : content.startsWith(seen)),
+              "a reader has seen a part of a write");
+        }
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  /** Returns the lines that were written without an exception. */
+  private static List<String> writeLines(
+      Path file, Set<OpenOption> options, String name, int count, Random random)
+      throws IOException {
+    OpenOption[] array = options.toArray(OpenOption[]::new);
+    List<String> written = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String line = (name + "." + i + " ").repeat(1 + random.nextInt(20_000));
+      byte[] bytes = (line + "\n").getBytes(UTF_8);
+      try {
+        switch (random.nextInt(4)) {
+          case 0 -> Files.writeString(file, line + "\n", array);
+          case 1 -> Files.write(file, List.of(line), array);
+          case 2 -> {
+            try (OutputStream out = Files.newOutputStream(file, array)) {
+              out.write(bytes);
+            }
+          }
+          default -> {
+            try (SeekableByteChannel out = Files.newByteChannel(file, options)) {
+              out.write(ByteBuffer.wrap(bytes));
+            }
+          }
+        }
+        written.add(line);
+      } catch (FileSystemException refused) {
+        boolean lostRace =
+            options.contains(CREATE_NEW)
+                ? refused instanceof FileAlreadyExistsException
+                : !options.contains(APPEND)
+                    && (refused.getCause() instanceof PreconditionFailed
+                        || refused.getReason().contains("writes only at the end"));
+        if (!lostRace) {
+          throw refused;
+        }
+      }
+    }
+    return written;
+  }
+
+  /** Returns the contents that a file has shown, through a channel and through a stream. */
+  private static Set<String> readUntil(AtomicBoolean done, Path file, boolean mayBeCut)
+      throws IOException {
+    Set<String> seen = new HashSet<>();
+    while (!done.get()) {
+      try (InputStream in = Files.newInputStream(file)) {
+        seen.add(new String(in.readAllBytes(), UTF_8));
+        seen.add(Files.readString(file));
+      } catch (NoSuchFileException | Truncated early) {
+        assertTrue(mayBeCut || early instanceof NoSuchFileException, early::toString);
+      }
+    }
+    return seen;
   }
 
   @Test

@@ -20,10 +20,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.FileEvent;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.FileUpload;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaExceeded;
+import io.oncefs.client.Retention;
+import io.oncefs.client.StoragePolicy;
+import io.oncefs.client.Watch;
 import io.oncefs.client.nio.OnceFsFileSystemProvider;
 import io.oncefs.ops.cli.SharedCluster;
 import java.io.ByteArrayInputStream;
@@ -51,6 +55,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -168,6 +174,60 @@ class NioProviderTest {
   }
 
   @Test
+  void anEntryHasItsModeWhenItAppears() throws IOException {
+    fs.enableFeed(directory.toString(), Retention.FOREVER);
+    Watch watch = fs.watch(directory.toString(), fs.feedCursor(directory.toString()));
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r--------")));
+    Path closed =
+        Files.createDirectory(
+            directory.resolve("closed"),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Path copy = Files.copy(closed, directory.resolve("copy"));
+    Files.delete(file);
+
+    List<FileEvent.Type> events = new ArrayList<>();
+    while (!events.contains(FileEvent.Type.DELETE)) {
+      watch.poll(Duration.ofMinutes(1)).forEach(each -> events.add(each.type()));
+    }
+    assertEquals(
+        List.of(
+            FileEvent.Type.CREATE,
+            FileEvent.Type.CREATE,
+            FileEvent.Type.CREATE,
+            FileEvent.Type.DELETE),
+        events);
+    fs.undelete(file.toString());
+    assertEquals(
+        List.of(0b100_000_000, 0b111_000_000),
+        List.of(fs.permissions(file.toString()).mode(), fs.permissions(copy.toString()).mode()));
+  }
+
+  @Test
+  void aCopyOverAFileKeepsItsStoragePolicyButNotItsMode() throws IOException {
+    fs.setStoragePolicy(Files.writeString(file, "old").toString(), StoragePolicy.REPLICATED);
+    fs.chmod(file.toString(), 0b110_000_000);
+
+    Files.copy(Files.writeString(directory.resolve("source"), "new"), file, REPLACE_EXISTING);
+    assertEquals(
+        List.of("new", true, 0b110_100_100),
+        List.of(
+            Files.readString(file),
+            fs.storagePolicy(file.toString()).isPresent(),
+            fs.permissions(file.toString()).mode()));
+  }
+
+  @Test
+  void aWriteWithoutAppendFailsIfAnotherWriterHasTakenItsPosition() throws IOException {
+    OutputStream late = Files.newOutputStream(file);
+    Files.writeString(file, "first");
+    late.write("second".getBytes(UTF_8));
+
+    assertThrows(FileSystemException.class, late::close);
+    assertEquals("first", Files.readString(file));
+  }
+
+  @Test
   void copiesBetweenFileSystemsKeepBytesAndTimes(@TempDir Path local) throws IOException {
     byte[] bytes = Contents.random(3_000_000);
     FileTime time = FileTime.fromMillis(5_000);
@@ -187,7 +247,11 @@ class NioProviderTest {
       Files.delete(copy);
       assertThrows(
           AtomicMoveNotSupportedException.class, () -> Files.move(file, same, ATOMIC_MOVE));
-      assertThrows(FileSystemException.class, () -> Files.move(file, same, REPLACE_EXISTING));
+      long id = fs.stat(file.toString()).id();
+      Files.copy(file, same, REPLACE_EXISTING);
+      Files.move(file, same, REPLACE_EXISTING);
+      Files.copy(file, directory.resolve("./child/../file"), REPLACE_EXISTING);
+      assertEquals(id, fs.stat(file.toString()).id());
       Path out = Files.move(Files.move(file, same.resolveSibling("moved")), local.resolve("out"));
       assertArrayEquals(bytes, Files.readAllBytes(out));
       assertEquals(time, Files.getLastModifiedTime(out));

@@ -51,7 +51,11 @@ final class FileOutput extends FSDataOutputStream {
 
   /** Creates a file and its parent directories. */
   static FileOutput create(OnceFs client, String path) throws OnceFsException {
-    FileInfo file = client.newFile(path).create();
+    return of(client, client.newFile(path).create());
+  }
+
+  /** Opens a stream on a new, empty file. */
+  static FileOutput of(OnceFs client, FileInfo file) throws OnceFsException {
     return new FileOutput(client, file, client.appender(file.id()).writer(WRITER).open(), 0);
   }
 

@@ -7,6 +7,7 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +135,8 @@ final class OnceFsFileSystem extends FileSystem {
     String path = pathOf(file);
     try {
       if (mode == WriteMode.OVERWRITE && client.exists(path) && !client.stat(path).directory()) {
-        client.delete(path, false);
+        return FileOutput.of(
+            client, client.newFile(path).overwrite(true).put(InputStream.nullInputStream()));
       }
       return FileOutput.create(client, path);
     } catch (OnceFsException failed) {

@@ -301,7 +301,10 @@ public sealed class BasicOnceFsFileSystem extends FileSystem permits OnceFsFileS
     return true;
   }
 
-  /** Returns whether the last stream on the file was closed, or its lease recovered. */
+  /**
+   * Returns whether the last stream on the file was closed, or its lease recovered. While the
+   * file's last chunk is open, this needs read permission.
+   */
   public boolean isFileClosed(Path path) throws IOException {
     FileInfo file = read(path, Namespace::stat);
     if (file.directory()) {

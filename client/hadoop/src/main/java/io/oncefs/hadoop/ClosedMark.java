@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
-import io.oncefs.client.PermissionDenied;
 import java.util.Arrays;
 
 /**
@@ -25,13 +24,9 @@ final class ClosedMark {
     fs.removeAttribute(file.path(), ATTRIBUTE);
   }
 
-  /** Returns false if the caller may not read the file. */
+  /** Needs the permission to read the file. */
   static boolean isSet(OnceFs fs, FileInfo file) throws OnceFsException {
-    try {
-      return Arrays.equals(value(file), fs.attributes(file.path()).get(ATTRIBUTE));
-    } catch (PermissionDenied unreadable) {
-      return false;
-    }
+    return Arrays.equals(value(file), fs.attributes(file.path()).get(ATTRIBUTE));
   }
 
   private static byte[] value(FileInfo file) {

@@ -120,15 +120,12 @@ final class Namespace {
       }
     }
     try {
-      fs.mkdir(path);
+      fs.mkdir(path, mode);
     } catch (AlreadyExists exists) {
       if (isDirectory(fs, path)) {
         return;
       }
       throw exists;
-    }
-    if (mode != NEW_DIRECTORY_MODE) {
-      fs.chmod(path, mode);
     }
   }
 

@@ -79,6 +79,10 @@ final class OutputStreams implements Closeable {
       int replication,
       long blockBytes,
       @Nullable String writer) {
+    int modeWhileOpen() {
+      return permission.toShort() | OWNER_READ_WRITE;
+    }
+
     FileSettings settings() {
       long chunkBytes = Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, blockBytes));
       return new FileSettings(
@@ -118,7 +122,7 @@ final class OutputStreams implements Closeable {
       }
       return openExisting(path, request);
     }
-    return streamOfNew(file, request, NEW_FILE_MODE);
+    return streamOfNew(file, request, request.modeWhileOpen());
   }
 
   /** Appends to or overwrites a file that must exist. */
@@ -181,7 +185,9 @@ final class OutputStreams implements Closeable {
   }
 
   private FileBuilder builder(String path, Request request) throws IOException {
-    return session.client().newFile(path).parents(request.parents()).settings(request.settings());
+    FileBuilder file =
+        session.client().newFile(path).parents(request.parents()).settings(request.settings());
+    return request.modeWhileOpen() == NEW_FILE_MODE ? file : file.mode(request.modeWhileOpen());
   }
 
   /**

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.StoragePolicy;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -58,7 +59,9 @@ class FileOperationsTest {
   @Test
   void aFileIsWrittenListedOverwrittenAndRenamed() throws Exception {
     write(file, WriteMode.NO_OVERWRITE, "old");
+    Deployment.ADMIN.setStoragePolicy(file.getPath(), StoragePolicy.REPLICATED);
     write(file, WriteMode.OVERWRITE, "newer");
+    assertTrue(Deployment.ADMIN.storagePolicy(file.getPath()).isPresent());
     assertEquals("flink", Deployment.ADMIN.permissions(file.getPath()).owner());
     assertFalse(Deployment.ADMIN.stat(file.getPath()).open());
     for (Path listed : List.of(directory, file)) {

@@ -229,6 +229,18 @@ class FileSystemTest {
     assertEquals(etag(second), etag(sealed));
   }
 
+  @Test
+  void aFileThatIsRewrittenToTheSameLengthAndTimeGetsAnotherEtag() throws Exception {
+    fs.create(file).close();
+    append("old");
+    FileStatus before = fs.getFileStatus(file);
+    fs.truncate(file, 0);
+    append("new");
+    fs.setTimes(file, before.getModificationTime(), -1);
+
+    assertNotEquals(etag(before), etag(fs.getFileStatus(file)));
+  }
+
   private void append(String text) throws IOException {
     try (FSDataOutputStream out = fs.append(file)) {
       out.writeBytes(text);

@@ -89,6 +89,18 @@ class SecurityTest {
   }
 
   @Test
+  void aUserWhoMayNotReadAFileIsNotToldThatItIsStillOpen() throws Exception {
+    Path file = new Path("/alice/closed");
+    alice.createFile(file).permission(new FsPermission("600")).build().close();
+    try (FSDataOutputStream out = alice.append(file)) {
+      out.write(1);
+    }
+
+    assertTrue(((LeaseRecoverable) alice).isFileClosed(file));
+    assertThrows(AccessControlException.class, () -> ((LeaseRecoverable) bob).isFileClosed(file));
+  }
+
+  @Test
   void aFileSystemChangesToANewToken() throws Exception {
     Configuration conf = SharedCluster.configuration(aliceTls);
     UserGroupInformation task = UserGroupInformation.createRemoteUser("task");

@@ -8,13 +8,35 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaInfo;
+import io.oncefs.client.Retention;
+import io.oncefs.client.RetentionInfo;
+import io.oncefs.client.StoragePolicy;
+import io.oncefs.client.StoragePolicyInfo;
+import io.oncefs.common.Limits;
+import io.oncefs.ops.cli.command.Output;
+import io.oncefs.ops.cli.file.transfer.NewFile;
+import io.oncefs.ops.cli.file.tree.ClusterTree;
+import io.oncefs.ops.cli.file.tree.CopiedPermissions;
+import io.oncefs.ops.cli.file.tree.Metadata;
+import io.oncefs.ops.cli.file.tree.RestoredMetadata;
+import io.oncefs.ops.cli.file.tree.TreeCopy;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.SequenceInputStream;
+import java.io.Writer;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +103,173 @@ class TreeCopyTest {
       assertEquals(contents(tree), contents(back));
       assertEquals(List.of(".hidden", "a b*[1].txt", "sub"), names("/round"));
     }
+  }
+
+  private Retention retentionAt(String path) throws IOException {
+    return fs.retention(path).map(RetentionInfo::retention).orElse(Retention.FOREVER);
+  }
+
+  private Optional<StoragePolicy> policyAt(String path) throws IOException {
+    return fs.storagePolicy(path).map(StoragePolicyInfo::policy);
+  }
+
+  /** Sets or clears a retention. None is small enough to trim. */
+  private void protectAtRandom(String path, Random random) throws IOException {
+    switch (random.nextInt(4)) {
+      case 0 -> fs.setRetention(path, Retention.FOREVER);
+      case 1 -> fs.setRetention(path, Retention.ofBytes(random.nextLong(1, 4) << 30));
+      default -> fs.clearRetention(path);
+    }
+  }
+
+  /**
+   * Copies a tree, and returns the retention and the policy that each copy had as soon as it had
+   * bytes.
+   */
+  private Map<String, List<Object>> copyAndObserve(Metadata metadata, String from, String to)
+      throws Exception {
+    Map<String, List<Object>> observed = new ConcurrentHashMap<>();
+    Metadata observing =
+        (Metadata)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Metadata.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("stageFile")) {
+                    observed.put(
+                        (String) arguments[2],
+                        List.of(
+                            retentionAt((String) arguments[1]), policyAt((String) arguments[1])));
+                  }
+                  return method.invoke(metadata, arguments);
+                });
+    ClusterTree cloning = new ClusterTree(fs, NewFile.DEFAULT, true, observing);
+    new TreeCopy(cloning, cloning, new TreeCopy.Options(true, true, true, 2), message -> {})
+        .run(
+            List.of(from),
+            to,
+            new Output(Output.Format.plain, new PrintWriter(Writer.nullWriter())));
+    return observed;
+  }
+
+  @Test
+  void noRetentionCanTrimACopyThatKeepsMoreInTheEnd() throws Exception {
+    List<String> entries = List.of("", "/a.log", "/d", "/d/b.log", "/d/e", "/d/e/c.log");
+    for (int seed = 1; seed <= 6; seed++) {
+      Random random = new Random(seed);
+      String top = "/protected" + seed;
+      String live = top + "/live";
+      fs.mkdirs(top);
+      fs.setRetention(top, Retention.ofBytes(2L << 30));
+      for (String entry : entries) {
+        if (entry.endsWith(".log")) {
+          fs.newFile(live + entry).put(new ByteArrayInputStream(new byte[1]));
+        } else {
+          fs.mkdir(live + entry);
+          fs.setStoragePolicy(
+              live + entry,
+              new StoragePolicy(StoragePolicy.REPLICATED.tier(), Duration.ofDays(entry.length())));
+        }
+        protectAtRandom(live + entry, random);
+      }
+      Map<String, List<Object>> original = new TreeMap<>();
+      for (String file : entries.stream().filter(each -> each.endsWith(".log")).toList()) {
+        original.put(file, List.of(retentionAt(live + file), policyAt(live + file)));
+      }
+      fs.createSnapshot(live, top + "/saved");
+
+      Map<String, List<Object>> copied =
+          copyAndObserve(new CopiedPermissions(fs), live, top + "/copy");
+      for (String entry : entries) {
+        protectAtRandom(live + entry, random);
+        fs.clearStoragePolicy(live + entry);
+        if (entry.endsWith(".log")) {
+          fs.truncate(live + entry, 0);
+        }
+      }
+      if (seed % 2 == 0) {
+        fs.delete(live, true);
+      }
+      Map<String, List<Object>> restored =
+          copyAndObserve(new RestoredMetadata(fs, true, message -> {}), top + "/saved", live);
+
+      for (Map.Entry<String, List<Object>> each : original.entrySet()) {
+        String file = each.getKey();
+        String where = "seed " + seed + ", " + file;
+        Retention wanted = (Retention) each.getValue().get(0);
+        assertTrue(
+            ((Retention) copied.get(top + "/copy" + file).get(0)).keepsAtLeast(wanted), where);
+        assertTrue(retentionAt(top + "/copy" + file).keepsAtLeast(wanted), where);
+        assertTrue(((Retention) restored.get(live + file).get(0)).keepsAtLeast(wanted), where);
+        assertEquals(each.getValue().get(1), restored.get(live + file).get(1), where);
+        assertEquals(
+            each.getValue(), List.of(retentionAt(live + file), policyAt(live + file)), where);
+      }
+      assertEquals(List.of("a.log", "d"), names(live));
+    }
+  }
+
+  @Test
+  void aRestoreDoesNotFillADirectoryThatHasLostItsExemption() throws IOException {
+    cluster.write("/exempt/keep/doc", "doc");
+    fs.setRetention("/exempt/keep", Retention.FOREVER);
+    fs.setRetention("/exempt", Retention.ofAge(Duration.ofDays(1)));
+    fs.setStoragePolicy("/exempt/keep/doc", StoragePolicy.REPLICATED);
+    fs.createSnapshot("/exempt", "/exempt-saved");
+    fs.delete("/exempt/keep", true);
+    fs.create("/exempt/keep/newer");
+
+    assertTrue(
+        cluster.exits(5, "snapshot", "restore", "/exempt-saved").err().contains("would trim"));
+    assertFalse(fs.exists("/exempt/keep/doc"));
+    cluster.exits(0, "snapshot", "restore", "-f", "/exempt-saved");
+    assertEquals(
+        List.of(Retention.FOREVER, Optional.of(StoragePolicy.REPLICATED)),
+        List.of(retentionAt("/exempt/keep/doc"), policyAt("/exempt/keep/doc")));
+  }
+
+  @Test
+  void anUploadOverAnExemptFileIsExemptWhileItIsWritten() throws IOException {
+    fs.create("/upload/kept");
+    fs.setRetention("/upload", Retention.ofBytes(1L << 30));
+    fs.setRetention("/upload/kept", Retention.FOREVER);
+    String temporary = "/upload/.put-0000000000000001";
+    List<Retention> observed = new ArrayList<>();
+    InputStream end =
+        new InputStream() {
+          @Override
+          public int read() throws IOException {
+            observed.add(retentionAt(temporary));
+            return -1;
+          }
+        };
+
+    fs.newFile("/upload/kept")
+        .overwrite(true)
+        .temporaryPath(temporary)
+        .put(
+            new SequenceInputStream(
+                new ByteArrayInputStream(new byte[2 * Limits.SMALL_FILE_BYTES_MAX]), end));
+    assertEquals(List.of(Retention.FOREVER), observed);
+  }
+
+  @Test
+  void noCommandReplacesAFileWithItself() throws IOException {
+    cluster.write("/self/log", "one");
+    long id = fs.stat("/self/log").id();
+    for (String same :
+        List.of("/self/log", "//self/./log", "/self", "/self/", "oncefs:///self/log")) {
+      cluster.exits(2, "cp", "-f", "/self/log", same);
+      cluster.exits(2, "cp", "-f", "--no-clone", "/self/log", same);
+      cluster.exits(0, "mv", "-f", "/self/log", same);
+    }
+    cluster.exits(2, "cp", "-rf", "/self/.", "/self");
+    cluster.exits(2, "cp", "-rf", "/self", "/");
+    cluster.exits(5, "clone", "/self/log", "/self/log");
+    cluster.exits(0, "touch", "/self/log");
+    cluster.exits(0, "touch", "-d", "@1", "/self/log");
+
+    assertEquals(List.of(id, "one"), List.of(fs.stat("/self/log").id(), cluster.read("/self/log")));
   }
 
   @Test

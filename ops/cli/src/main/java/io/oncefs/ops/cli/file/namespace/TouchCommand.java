@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file.namespace;
 
+import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
@@ -61,7 +62,11 @@ public final class TouchCommand implements Callable<Integer> {
       return;
     }
     if (!exists) {
-      newFile.create(fs, path);
+      try {
+        newFile.create(fs, path);
+      } catch (AlreadyExists meanwhile) {
+        exists = true;
+      }
     }
     if (time != null) {
       fs.setModifiedTime(path, time.toEpochMilli());

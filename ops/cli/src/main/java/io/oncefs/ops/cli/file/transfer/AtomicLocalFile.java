@@ -17,7 +17,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,16 @@ public final class AtomicLocalFile implements AutoCloseable {
 
   private static final FileAttribute<?> PRIVATE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+  /** The members of another group than that of a replaced file get only what it gave to others. */
+  private static final Map<PosixFilePermission, PosixFilePermission> AS_OTHERS =
+      Map.of(
+          PosixFilePermission.GROUP_READ,
+          PosixFilePermission.OTHERS_READ,
+          PosixFilePermission.GROUP_WRITE,
+          PosixFilePermission.OTHERS_WRITE,
+          PosixFilePermission.GROUP_EXECUTE,
+          PosixFilePermission.OTHERS_EXECUTE);
 
   private final Path target;
   private final Path part;
@@ -100,15 +113,26 @@ public final class AtomicLocalFile implements AutoCloseable {
   private void copyPermissions(PosixFileAttributes old) throws IOException {
     PosixFileAttributeView view =
         Files.getFileAttributeView(part, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-    // Some file systems have fixed permissions, and refuse any attempt to set them.
-    if (!view.readAttributes().permissions().equals(old.permissions())) {
-      view.setPermissions(old.permissions());
-    }
+    // The file stays private until it has its group, because the mode is meant for that group.
     try {
       view.setGroup(old.group());
       view.setOwner(old.owner());
     } catch (FileSystemException notRoot) {
       LOG.debug("could not preserve the owner of {}", target, notRoot);
+    }
+    PosixFileAttributes now = view.readAttributes();
+    Set<PosixFilePermission> permissions = new HashSet<>(old.permissions());
+    if (!now.group().equals(old.group())) {
+      AS_OTHERS.forEach(
+          (group, others) -> {
+            if (!old.permissions().contains(others)) {
+              permissions.remove(group);
+            }
+          });
+    }
+    // Some file systems have fixed permissions, and refuse any attempt to set them.
+    if (!now.permissions().equals(old.permissions()) && !now.permissions().equals(permissions)) {
+      view.setPermissions(permissions);
     }
   }
 

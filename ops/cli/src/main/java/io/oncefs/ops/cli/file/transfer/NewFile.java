@@ -43,11 +43,7 @@ public record NewFile(FileSettings settings, Map<String, String> attributes) {
       create(fs, path);
       return;
     }
-    fs.create(path, settings);
-    fs.chmod(path, PRIVATE);
-    for (Map.Entry<String, String> each : attributes.entrySet()) {
-      fs.setAttribute(path, each.getKey(), each.getValue().getBytes(UTF_8));
-    }
+    at(fs, path).mode(PRIVATE).create();
   }
 
   /** Returns the permissions of a path; none if it is missing, or the masters are too old. */

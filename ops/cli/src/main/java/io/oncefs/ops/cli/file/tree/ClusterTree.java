@@ -11,6 +11,7 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.Retention;
 import io.oncefs.client.UpgradeRequired;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -37,6 +38,8 @@ public final class ClusterTree implements FileTree {
 
   /** The attribute of a directory that an upload of a tree has created. */
   private static final String COPY = "oncefs.copy";
+
+  private static final int PRIVATE_DIRECTORY = 0b111_000_000;
 
   private final OnceFs fs;
   private final boolean cloning;
@@ -144,7 +147,7 @@ public final class ClusterTree implements FileTree {
   }
 
   private void deleteTemporary(String path) throws OnceFsException {
-    fs.delete(path, false);
+    fs.delete(path, true);
     TemporaryUpload.expunge(fs, path);
   }
 
@@ -198,13 +201,20 @@ public final class ClusterTree implements FileTree {
     String target = transfer.target();
     // Fails on an invalid name before any data is sent.
     var unused = fs.exists(target);
+    boolean exempt = metadata.needsExemption(transfer.source().path(), target);
+    String staged = exempt ? ClusterPath.child(temporary, "copy") : temporary;
     try {
-      fill(temporary, transfer, progress);
-      metadata.stageFile(transfer.source().path(), temporary, target);
+      if (exempt) {
+        // A clone is as old as its source, so a retention could trim it at once.
+        fs.mkdir(temporary, PRIVATE_DIRECTORY);
+        fs.setRetention(temporary, Retention.FOREVER);
+      }
+      fill(staged, transfer, progress);
+      metadata.stageFile(transfer.source().path(), staged, target);
       if (transfer.replace()) {
-        fs.replace(temporary, target);
+        fs.replace(staged, target);
       } else {
-        fs.rename(temporary, target);
+        fs.rename(staged, target);
       }
     } catch (IOException | CommandFailure failed) {
       try {
@@ -213,6 +223,9 @@ public final class ClusterTree implements FileTree {
         failed.addSuppressed(leftBehind);
       }
       throw failed;
+    }
+    if (exempt) {
+      deleteTemporary(temporary);
     }
     if (transfer.replace()) {
       metadata.replacedFile(transfer.source().path(), target);
@@ -242,11 +255,18 @@ public final class ClusterTree implements FileTree {
       return;
     }
     try (InputStream in = transfer.from().open(source.path())) {
-      create(newFile, path, transfer);
+      create(cloning ? likeSource(source) : newFile, path, transfer);
       long length = Upload.fill(fs, path, in, progress).length();
       // This seals the last chunk, which a quota would otherwise charge at its capacity.
       var unused = OptionalRequest.attempt(() -> fs.truncate(path, length));
     }
+  }
+
+  /** A file that is too large to clone still gets the replication of its source from the start. */
+  private NewFile likeSource(Entry source) throws OnceFsException {
+    FileInfo file = fs.stat(source.path());
+    return new NewFile(
+        new FileSettings(file.replication(), file.minimumReplicas(), file.chunkBytes()), Map.of());
   }
 
   private boolean tryClone(String from, String to) throws OnceFsException {

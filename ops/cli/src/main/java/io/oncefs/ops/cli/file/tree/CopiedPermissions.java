@@ -4,12 +4,19 @@ import io.oncefs.client.FilePermissions;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.Retention;
+import io.oncefs.client.RetentionInfo;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.file.transfer.NewFile;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gives a copy the mode of its source, so that no other user can do more with it. The user who
  * copies owns it, and only that user can write it.
+ *
+ * <p>Where a retention applies, a copy also gets a more generous one that its source has of its
+ * own, or that the replaced file had.
  */
 public final class CopiedPermissions implements Metadata {
   /** Leaves out the write permission of the group and of others, as the usual umask does. */
@@ -19,14 +26,20 @@ public final class CopiedPermissions implements Metadata {
   private static final int READ_AND_TRAVERSE = 0b000_101_101;
 
   private final OnceFs fs;
+  private final Retentions retentions;
 
   /** Uses a client, which the caller closes. */
   public CopiedPermissions(OnceFs fs) {
     this.fs = fs;
+    this.retentions = new Retentions(fs);
   }
 
   @Override
   public void enterDirectory(String source, String target, boolean empty) throws OnceFsException {
+    Optional<Retention> exemption = empty ? exemption(source, target) : Optional.empty();
+    if (exemption.isPresent() && retentions.setOn(target).isEmpty()) {
+      fs.setRetention(target, exemption.get());
+    }
     Optional<FilePermissions> limit = empty ? NewFile.permissionsAt(fs, source) : Optional.empty();
     if (limit.isEmpty()) {
       return;
@@ -48,8 +61,32 @@ public final class CopiedPermissions implements Metadata {
     }
   }
 
+  /**
+   * Returns the retention that keeps a copy from losing what its source or the replaced file keeps.
+   */
+  private Optional<Retention> exemption(String source, String target) throws OnceFsException {
+    Optional<RetentionInfo> limit = retentions.limitAt(ClusterPath.parent(target));
+    if (limit.isEmpty()) {
+      return Optional.empty();
+    }
+    return Stream.of(
+            retentions.setOn(source), retentions.savedFor(source), retentions.setOn(target))
+        .flatMap(Optional::stream)
+        .filter(each -> each.keepsAtLeast(limit.get().retention()))
+        .findFirst();
+  }
+
+  @Override
+  public boolean needsExemption(String source, String target) throws OnceFsException {
+    return exemption(source, target).isPresent();
+  }
+
   @Override
   public void stageFile(String source, String temporary, String target) throws OnceFsException {
+    Optional<Retention> exemption = exemption(source, target);
+    if (exemption.isPresent()) {
+      fs.setRetention(temporary, exemption.get());
+    }
     Optional<FilePermissions> found = NewFile.permissionsAt(fs, source);
     if (found.isEmpty()) {
       return;

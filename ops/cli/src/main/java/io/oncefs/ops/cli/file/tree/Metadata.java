@@ -31,6 +31,14 @@ public interface Metadata {
   /** Updates a file that is left in place, because it has the same bytes as its source. */
   default void keepFile(String source, String target) throws OnceFsException {}
 
+  /**
+   * Whether a copy gets a retention of its own, while the one of its directory would trim it. It is
+   * then made in a temporary directory that is exempt.
+   */
+  default boolean needsExemption(String source, String target) throws OnceFsException {
+    return false;
+  }
+
   /** Completes a copy that still has its temporary name. */
   default void stageFile(String source, String temporary, String target) throws OnceFsException {}
 

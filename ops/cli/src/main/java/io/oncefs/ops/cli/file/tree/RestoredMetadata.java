@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.file.tree;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.Identity;
+import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
@@ -10,7 +11,10 @@ import io.oncefs.client.QuotaInfo;
 import io.oncefs.client.Retention;
 import io.oncefs.client.RetentionInfo;
 import io.oncefs.client.SavedProperties;
+import io.oncefs.client.StoragePolicy;
+import io.oncefs.client.StoragePolicyInfo;
 import io.oncefs.common.Printable;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import java.util.ArrayList;
@@ -29,6 +33,10 @@ import java.util.function.Consumer;
  * <p>A target's permissions are restricted before it gets content, and its final permissions are
  * set last. An existing target is changed only with {@code --force}, except that a directory that
  * is more open than in the snapshot is always restricted.
+ *
+ * <p>Likewise, a directory gets its storage policy first, and is exempt from retention while it is
+ * filled if its retention is going to change. It gets the final one after everything below it, so
+ * nothing is trimmed that the snapshot's retentions keep.
  */
 public final class RestoredMetadata implements Metadata {
   private static final int OWNER_ALL = 0b111_000_000;
@@ -38,6 +46,7 @@ public final class RestoredMetadata implements Metadata {
   private static final int STICKY = 0b1_000_000_000;
 
   private final OnceFs fs;
+  private final Retentions retentions;
   private final boolean force;
   private final Consumer<String> say;
   private final Identity user;
@@ -55,6 +64,7 @@ public final class RestoredMetadata implements Metadata {
    */
   public RestoredMetadata(OnceFs fs, boolean force, Consumer<String> say) throws OnceFsException {
     this.fs = fs;
+    this.retentions = new Retentions(fs);
     this.force = force;
     this.say = say;
     this.user = fs.whoami();
@@ -77,6 +87,42 @@ public final class RestoredMetadata implements Metadata {
 
   @Override
   public void enterDirectory(String source, String target, boolean empty)
+      throws OnceFsException, CommandFailure {
+    restrict(source, target, empty);
+    Optional<SavedProperties> saved = fs.savedProperties(source);
+    if (saved.isPresent()) {
+      protect(saved.get(), target);
+    }
+  }
+
+  private boolean mayChange(String directory) {
+    return force || emptyDirectories.contains(directory);
+  }
+
+  private void protect(SavedProperties saved, String directory)
+      throws OnceFsException, CommandFailure {
+    Optional<RetentionInfo> limit = retentions.limitAt(directory);
+    if (limit.isPresent() && !retentions.setOn(directory).equals(saved.retention())) {
+      boolean exempt =
+          mayChange(directory)
+              && attempt(fixable("", () -> fs.setRetention(directory, Retention.FOREVER)).repair());
+      if (!exempt && saved.retention().equals(Optional.of(Retention.FOREVER))) {
+        throw new CommandFailure(
+            mayChange(directory) ? ExitCode.DENIED : ExitCode.EXISTS,
+            directory
+                + " is exempt from retention in the snapshot, but now the retention of "
+                + limit.get().path()
+                + " would trim its files; restore to another path"
+                + (force ? "" : ", or add --force"));
+      }
+    }
+    if (mayChange(directory) && saved.storagePolicy().isPresent()) {
+      // leaveDirectory reports a failure.
+      var unused = attempt(() -> setPolicy(directory, saved.storagePolicy().get()));
+    }
+  }
+
+  private void restrict(String source, String target, boolean empty)
       throws OnceFsException, CommandFailure {
     FilePermissions saved = fs.permissions(source);
     FilePermissions current = fs.permissions(target);
@@ -135,7 +181,7 @@ public final class RestoredMetadata implements Metadata {
 
   @Override
   public void leaveDirectory(String source, String target) throws OnceFsException {
-    restore(source, target, target, force || emptyDirectories.contains(target));
+    restore(source, target, target, mayChange(target));
   }
 
   @Override
@@ -155,12 +201,23 @@ public final class RestoredMetadata implements Metadata {
   }
 
   @Override
+  public boolean needsExemption(String source, String target) throws OnceFsException {
+    return retentions.savedFor(source).isPresent()
+        && retentions.limitAt(ClusterPath.parent(target)).isPresent();
+  }
+
+  @Override
   public void stageFile(String source, String temporary, String target) throws OnceFsException {
     restore(source, temporary, target, true);
   }
 
   @Override
   public void replacedFile(String source, String target) throws OnceFsException {
+    if (retentions.setOn(target).isPresent()
+        && fs.savedProperties(source).filter(each -> each.retention().isEmpty()).isPresent()) {
+      // It has taken the retention of the replaced file.
+      fs.clearRetention(target);
+    }
     fs.setPermissions(target, fs.permissions(source));
   }
 
@@ -311,6 +368,12 @@ public final class RestoredMetadata implements Metadata {
     if (!retention.equals(saved.retention())) {
       found.add(new Difference("retention", () -> setRetention(saved, source, current)));
     }
+    // A policy that the snapshot lacks stays, because snapshots below feature level 9 record none.
+    StoragePolicy policy = saved.storagePolicy().orElse(null);
+    if (policy != null
+        && !fs.storagePolicy(path).equals(Optional.of(new StoragePolicyInfo(policy, path)))) {
+      found.add(new Difference("storage policy", () -> setPolicy(path, policy)));
+    }
     Optional<QuotaInfo> quota = current.directory() ? fs.quota(path) : Optional.empty();
     if (quota.isPresent() && !saved.hasQuota()) {
       found.add(fixable("quota", () -> fs.clearQuota(path)));
@@ -323,10 +386,21 @@ public final class RestoredMetadata implements Metadata {
     }
   }
 
+  /** Returns false if the policy's tier was removed, or the cluster is too small for its code. */
+  private boolean setPolicy(String path, StoragePolicy policy) throws OnceFsException {
+    try {
+      fs.setStoragePolicy(path, policy);
+      return true;
+    } catch (InvalidArgument unusable) {
+      return false;
+    }
+  }
+
   /**
    * Restores a retention, and returns false if that is unsafe. A user's retention applies only to
    * files that this user may write. If another user restored it, it could trim other users' files.
-   * So on a directory it is restored only if the whole tree belongs to the user who first set it.
+   * So on a directory it is restored only if the whole tree belongs to the user who first set it,
+   * or if it trims nothing.
    */
   private boolean setRetention(SavedProperties saved, String source, FileInfo current)
       throws OnceFsException {
@@ -336,6 +410,7 @@ public final class RestoredMetadata implements Metadata {
       return true;
     }
     if (current.directory()
+        && !saved.retention().get().equals(Retention.FOREVER)
         && !setter.isEmpty()
         && !setter.equals(user.user())
         && !(isExclusiveTo(setter, source) && entriesAreExclusiveTo(setter, current.path()))) {

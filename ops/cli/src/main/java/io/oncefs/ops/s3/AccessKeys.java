@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  * <pre>
  * /.s3/keys/ID         an empty file with the key in its attributes; only gateways can reach it
  * /.s3/keys/rules/     the rules of buckets; /.s3/rules/ on a plaintext cluster
+ * /.s3/keys/expiring/  the streams that can expire; /.s3/expiring/ on a plaintext cluster
  * /.s3/uploads/USER/   the user's unfinished uploads
  * </pre>
  *
@@ -60,6 +61,13 @@ public final class AccessKeys {
    */
   public static String rulesDirectory(boolean secure) {
     return (secure ? KEYS : HOME) + "/rules";
+  }
+
+  /**
+   * Returns the directory that lists the streams that can expire. It is protected like the rules.
+   */
+  public static String expiringDirectory(boolean secure) {
+    return (secure ? KEYS : HOME) + "/expiring";
   }
 
   /** Whether a key was ever created. Revoking the last key does not open a gateway again. */

@@ -15,6 +15,7 @@ import io.oncefs.ops.gateway.protocol.Callers;
 import io.oncefs.ops.gateway.store.BucketRules;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.store.Staging;
+import io.oncefs.ops.gateway.stream.ExpiringStreams;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.runtime.Clock;
@@ -37,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The gateway's clients of the cluster. Its own identity only reads the access keys, and keeps the
- * rules of buckets. On a secure cluster, each bearer token, and so each key, has a client of its
- * own, so the masters check and audit every request as its user. On a plaintext cluster, all
- * requests share the gateway's client.
+ * rules of buckets and the list of expiring streams. On a secure cluster, each bearer token, and so
+ * each key, has a client of its own, so the masters check and audit every request as its user. On a
+ * plaintext cluster, all requests share the gateway's client.
  */
 final class ClusterClients implements Callers, AutoCloseable {
   private static final Duration KEYS_CACHED = Duration.ofSeconds(2);
@@ -111,6 +112,10 @@ final class ClusterClients implements Callers, AutoCloseable {
 
   BucketRules rules() {
     return new BucketRules(own, certificates != null);
+  }
+
+  ExpiringStreams expiringStreams() {
+    return new ExpiringStreams(own, certificates != null);
   }
 
   @Override
@@ -244,12 +249,8 @@ final class ClusterClients implements Callers, AutoCloseable {
     return lease.caller;
   }
 
-  /**
-   * Returns a caller for background work. It has the user's access key with the most of these
-   * groups and with no others, so the work outlasts the replacement of a key but gains no rights by
-   * it.
-   */
-  Caller acquire(String user, Set<String> groups) throws IOException {
+  @Override
+  public Caller acquire(String user, Set<String> groups) throws IOException {
     if (certificates == null) {
       return new Caller(own, user, false);
     }

@@ -41,6 +41,7 @@ final class RunningGateway implements Gateway {
   private static final Logger LOG = LoggerFactory.getLogger(RunningGateway.class);
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration STREAMS_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(10);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
   private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofHours(1);
 
@@ -90,7 +91,7 @@ final class RunningGateway implements Gateway {
     return Files.isDirectory(top.resolve("gateway")) ? top.resolve("gateway") : top;
   }
 
-  void listen(AdminGuard guard) throws IOException {
+  void listen(AdminGuard guard, int liveReadersMax) throws IOException {
     if (!loopback && clients.keys().list().isEmpty()) {
       throw new IllegalArgumentException(
           "a gateway listens only on loopback until the cluster has an access key; create one with"
@@ -112,7 +113,14 @@ final class RunningGateway implements Gateway {
             authenticator.credentials(),
             GatewayServer.s3(servlet)));
     StreamHandler streams =
-        new StreamHandler(settings, clients, host, metrics, authenticator.audit());
+        new StreamHandler(
+            settings,
+            liveReadersMax,
+            clients,
+            clients.expiringStreams(),
+            host,
+            metrics,
+            authenticator.audit());
     opened.push(
         GatewayServer.start(
             settings.bind(),
@@ -133,6 +141,7 @@ final class RunningGateway implements Gateway {
     repeat("gateway-certificates", TICK, () -> authenticator.credentials().reload());
     repeat("gateway-probe", TICK, this::probe);
     repeat("gateway-streams", STREAMS_INTERVAL, streams::maintain);
+    repeat("gateway-stream-expiry", SWEEP_INTERVAL, () -> sweep(streams));
     repeat(
         "gateway-expiry",
         Collections.min(List.of(EXPIRY_INTERVAL_MAX, settings.uploadExpiry())),
@@ -181,6 +190,16 @@ final class RunningGateway implements Gateway {
       // Another gateway, or this one after a restart, will remove the uploads.
     } catch (OnceFsException | IllegalArgumentException failed) {
       LOG.warn("cannot remove expired uploads: {}", failed.getMessage());
+    }
+  }
+
+  private static void sweep(StreamHandler streams) {
+    try {
+      streams.sweep();
+    } catch (Interrupted | ClientClosed stopping) {
+      // Another gateway, or this one after a restart, will delete the streams.
+    } catch (OnceFsException | IllegalArgumentException failed) {
+      LOG.warn("cannot delete expired streams: {}", failed.getMessage());
     }
   }
 

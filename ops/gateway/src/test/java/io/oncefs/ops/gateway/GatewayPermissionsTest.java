@@ -1,15 +1,27 @@
 package io.oncefs.ops.gateway;
 
 import static io.oncefs.ops.gateway.SdkClients.errorOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.Counter;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
+import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.common.Limits;
+import io.oncefs.ops.gateway.store.Appends;
+import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.store.ObjectPath;
+import io.oncefs.ops.gateway.store.Preconditions;
+import io.oncefs.ops.gateway.store.S3Error;
+import io.oncefs.ops.gateway.stream.ContentType;
+import io.oncefs.ops.gateway.stream.Producer;
+import io.oncefs.ops.gateway.stream.StreamAppends;
+import io.oncefs.ops.gateway.stream.Streams;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.ops.s3.Gateway;
@@ -17,6 +29,9 @@ import io.oncefs.ops.security.ClientDriver;
 import io.oncefs.ops.security.SecureCluster;
 import io.oncefs.permissions.Operation.Account;
 import io.oncefs.permissions.PermissionCheck;
+import io.oncefs.runtime.Host;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -52,7 +67,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /** Permissions and quotas of several users, through a gateway of a secure cluster. */
 @Tag("long")
 class GatewayPermissionsTest {
-  @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
+  @RegisterExtension
+  static final SecureCluster CLUSTER = new SecureCluster(1, 2, IdentityProvider.settings());
 
   private static final Map<Account, S3Client> CLIENTS = new HashMap<>();
 
@@ -116,9 +132,10 @@ class GatewayPermissionsTest {
         // The owner has read the stream's settings while it was allowed to.
         if (i > 0 || reads == writes) {
           assertEquals(reads && writes ? 204 : 403, user.status("POST", path, "x", text), what);
-          // All users send the same numbers, and none of them is taken for a duplicate.
+          // All users send the same numbers, and none of them is taken for a duplicate. A producer
+          // would take 403 for a fenced epoch.
           assertEquals(
-              reads && writes ? 200 : 403,
+              reads && writes ? 200 : 401,
               user.status(
                   "POST", path, "y", StreamClient.producer("p", 0, 0, text, "Stream-Seq: 1")),
               what);
@@ -134,6 +151,120 @@ class GatewayPermissionsTest {
     assertEquals(201, owner.status("PUT", "/new/secret", "", text));
     assertEquals(403, users.get(2).get("/new/secret").statusCode());
     CLUSTER.admin.chmod("/", SecureCluster.mode("755"));
+  }
+
+  @Test
+  void aJwtActsAsItsSubjectWithItsGroups() throws Exception {
+    String text = "Content-Type: text/plain";
+    CLUSTER.give("/jwt", "admin", SecureCluster.mode("770"));
+    CLUSTER.admin.chown("/jwt", "", "team");
+    StreamClient member =
+        streamClient().as(IdentityProvider.token("jo", "team", Duration.ofHours(1)));
+
+    assertEquals(201, member.status("PUT", "/jwt/s", "", text));
+    assertEquals(200, member.status("POST", "/jwt/s", "x", StreamClient.producer("p", 0, 0, text)));
+    assertEquals("x", member.get("/jwt/s").body());
+    assertEquals("jo", CLUSTER.admin.permissions("/jwt/s").owner());
+    assertEquals(
+        403,
+        member
+            .as(IdentityProvider.token("kim", "other", Duration.ofHours(1)))
+            .get("/jwt/s")
+            .statusCode());
+    assertEquals(
+        401,
+        member
+            .as(IdentityProvider.token("jo", "team", Duration.ofHours(-1)))
+            .get("/jwt/s")
+            .statusCode());
+  }
+
+  /** A caller that is not secure writes as a gateway did before the move. */
+  @Test
+  void retriesAcrossTheMoveToTlsAreStoredOnce() throws Exception {
+    Caller plaintext = new Caller(CLUSTER.admin, "anonymous", false);
+    Host host = new RealHost(new HaltOnFault());
+    CLUSTER.admin.create("/moved/stream");
+    StreamAppends streams = new StreamAppends(new Streams(host.clock()), host);
+    for (int seq = 0; seq < 2; seq++) {
+      streams.append(
+          plaintext,
+          "/moved/stream",
+          new StreamAppends.Request(
+              ContentType.parse("application/octet-stream"),
+              new Producer("p", 3, seq),
+              "s" + seq,
+              false),
+          ("" + seq).getBytes(UTF_8));
+    }
+    new Appends(host.entropy(), new Counter())
+        .append(
+            plaintext,
+            new ObjectPath("/moved", "object"),
+            0,
+            "ab".getBytes(UTF_8),
+            "request",
+            Map.of(),
+            Preconditions.NONE);
+    CLUSTER.admin.chmod("/moved/stream", SecureCluster.mode("666"));
+    CLUSTER.admin.chmod("/moved/object", SecureCluster.mode("666"));
+
+    AccessKey key = new AccessKeys(CLUSTER.admin).create("max", List.of());
+    StreamClient max = streamClient().as(key.token());
+    String type = "Content-Type: application/octet-stream";
+    assertEquals(
+        204, max.status("POST", "/moved/stream", "0", StreamClient.producer("p", 3, 0, type)));
+    assertEquals(
+        204, max.status("POST", "/moved/stream", "1", StreamClient.producer("p", 3, 1, type)));
+    assertEquals(
+        403, max.status("POST", "/moved/stream", "-", StreamClient.producer("p", 2, 0, type)));
+    assertEquals(409, max.status("POST", "/moved/stream", "-", type, "Stream-Seq: s1"));
+    assertEquals(
+        200,
+        max.status(
+            "POST",
+            "/moved/stream",
+            "2",
+            StreamClient.producer("p", 3, 2, type, "Stream-Seq: s2")));
+    assertEquals("012", max.get("/moved/stream").body());
+
+    try (OnceFs fs =
+        OnceFs.builder(CLUSTER.servers.masters())
+            .tls(CLUSTER.adminDirectory())
+            .token(key.token())
+            .connect()) {
+      Appends appends = new Appends(host.entropy(), new Counter());
+      Caller secure = new Caller(fs, "max", true);
+      ObjectPath object = new ObjectPath("/moved", "object");
+      appends.append(
+          secure, object, 0, "ab".getBytes(UTF_8), "request", Map.of(), Preconditions.NONE);
+      assertThrows(
+          S3Error.class,
+          () ->
+              appends.append(
+                  secure,
+                  object,
+                  0,
+                  "ab".getBytes(UTF_8),
+                  "another",
+                  Map.of(),
+                  Preconditions.NONE));
+      assertEquals(2, fs.length("/moved/object"));
+    }
+  }
+
+  @Test
+  void anotherGatewayDeletesAnExpiredStreamAsItsWriter() throws Exception {
+    AccessKey key = new AccessKeys(CLUSTER.admin).create("tess", List.of("team"));
+    CLUSTER.give("/private", "tess", SecureCluster.mode("700"));
+    assertEquals(
+        201, streamClient().as(key.token()).status("PUT", "/private/s", "", "Stream-TTL: 1000"));
+    CLUSTER.admin.setAttribute("/private/s", "stream.ttl", "0".getBytes(UTF_8));
+
+    SdkClients.startGateway(CLUSTER);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> !CLUSTER.admin.exists("/private/s"));
   }
 
   @Test

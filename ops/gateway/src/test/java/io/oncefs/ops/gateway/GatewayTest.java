@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.common.hash.Hashing;
+import io.oncefs.client.Appender;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.config.TlsSettings;
@@ -46,9 +47,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,7 @@ import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.Part;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.UploadPartCopyRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
 /** The AWS SDK for Java, and requests that no SDK would send, against a gateway on loopback. */
@@ -295,6 +299,180 @@ class GatewayTest {
     assertEquals(
         String.format(Locale.ROOT, "\"%016x%016x-1\"", fs.stat("/bucket/appended").id(), 3),
         s3.headObject(it -> it.bucket(B).key("appended")).eTag());
+  }
+
+  private static void copyOntoItself(String name, String metadata, String tags, String value) {
+    s3.copyObject(
+        it ->
+            it.sourceBucket(B)
+                .sourceKey(name)
+                .destinationBucket(B)
+                .destinationKey(name)
+                .metadataDirective(metadata)
+                .taggingDirective(tags)
+                .metadata(Map.of(value, value))
+                .tagging("t=" + value));
+  }
+
+  /**
+   * Begins an upload with new metadata, and copies ranges of its object that end at these offsets.
+   */
+  private static CompleteMultipartUploadRequest copyInParts(
+      String name, String value, String etag, long... ends) {
+    String id =
+        s3.createMultipartUpload(it -> it.bucket(B).key(name).metadata(Map.of(value, value)))
+            .uploadId();
+    List<CompletedPart> parts = new ArrayList<>();
+    for (int i = 0; i < ends.length; i++) {
+      UploadPartCopyRequest copy =
+          UploadPartCopyRequest.builder()
+              .sourceBucket(B)
+              .sourceKey(name)
+              .destinationBucket(B)
+              .destinationKey(name)
+              .uploadId(id)
+              .partNumber(i + 1)
+              .copySourceIfMatch(etag)
+              .copySourceRange("bytes=" + (i == 0 ? 0 : ends[i - 1]) + "-" + (ends[i] - 1))
+              .build();
+      parts.add(
+          CompletedPart.builder()
+              .partNumber(i + 1)
+              .eTag(s3.uploadPartCopy(copy).copyPartResult().eTag())
+              .build());
+    }
+    return CompleteMultipartUploadRequest.builder()
+        .bucket(B)
+        .key(name)
+        .uploadId(id)
+        .multipartUpload(it -> it.parts(parts))
+        .build();
+  }
+
+  private static HeadObjectResponse head(String name) {
+    return s3.headObject(it -> it.bucket(B).key(name));
+  }
+
+  @Test
+  void copiesOfALogOntoItselfKeepItsAppendsAndItsWriters() throws Exception {
+    Random random = new Random(1);
+    AtomicBoolean done = new AtomicBoolean();
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    try (Appender log = fs.appender("/bucket/touched").writer("w").open()) {
+      log.append(1, "1\n".getBytes(UTF_8));
+      Future<Integer> appended =
+          thread.submit(
+              () -> {
+                int sequence = 1;
+                while (!done.get()) {
+                  sequence++;
+                  log.append(sequence, (sequence + "\n").getBytes(UTF_8));
+                }
+                return sequence;
+              });
+      Map<String, String> metadata = Map.of();
+      List<String> tags = List.of();
+      for (int step = 0; step < 20; step++) {
+        String value = "v" + step;
+        int kind = step < 5 ? step : random.nextInt(5);
+        if (kind == 4) {
+          HeadObjectResponse seen = head("touched");
+          s3.completeMultipartUpload(
+              copyInParts("touched", value, seen.eTag(), seen.contentLength()));
+        } else if (kind % 2 == 0) {
+          copyOntoItself("touched", "REPLACE", kind == 0 ? "REPLACE" : "COPY", value);
+        } else {
+          assertError(
+              "InvalidRequest",
+              () -> copyOntoItself("touched", "COPY", kind == 1 ? "REPLACE" : "COPY", value));
+        }
+        metadata = kind % 2 == 0 ? Map.of(value, value) : metadata;
+        tags = kind == 4 ? List.of() : kind == 0 ? List.of(value) : tags;
+        assertEquals(metadata, head("touched").metadata(), value);
+        assertEquals(
+            tags,
+            s3.getObjectTagging(it -> it.bucket(B).key("touched")).tagSet().stream()
+                .map(each -> each.value())
+                .toList(),
+            value);
+      }
+      done.set(true);
+      assertEquals(
+          IntStream.rangeClosed(1, appended.get())
+              .mapToObj(each -> each + "\n")
+              .collect(Collectors.joining()),
+          get("touched"));
+    } finally {
+      done.set(true);
+      thread.shutdown();
+    }
+    try (Appender again = fs.appender("/bucket/touched").writer("w").open()) {
+      assertTrue(again.append(1, "1\n".getBytes(UTF_8)).duplicate());
+    }
+  }
+
+  @Test
+  void aCopyOfAnUploadOntoItselfKeepsItsFileAndRenewsItsAge() throws Exception {
+    String etag =
+        s3.putObject(
+                it -> it.bucket(B).key("own"), RequestBody.fromBytes(new byte[PART.length + 1]))
+            .eTag();
+    FileInfo before = fs.stat("/bucket/own");
+    copyOntoItself("own", "REPLACE", "COPY", "a");
+    assertEquals(etag, head("own").eTag());
+
+    CompleteMultipartUploadRequest inParts =
+        copyInParts("own", "b", null, PART.length, PART.length + 1);
+    String joined = s3.completeMultipartUpload(inParts).eTag();
+    assertEquals(joined, s3.completeMultipartUpload(inParts).eTag());
+    assertEquals(
+        List.of(joined, Map.of("b", "b")), List.of(head("own").eTag(), head("own").metadata()));
+    assertEquals(before.id(), fs.stat("/bucket/own").id());
+
+    fs.setModifiedTime("/bucket/own", 1);
+    copyOntoItself("own", "REPLACE", "COPY", "c");
+    assertTrue(fs.stat("/bucket/own").modifiedMillis() >= before.modifiedMillis());
+  }
+
+  @Test
+  void anUploadOfAPartOfItsOwnObjectDropsNoBytesThatItsClientHasNotSeen() throws Exception {
+    CLUSTER.write("/bucket/prefix", "abcd");
+    CompleteMultipartUploadRequest unsure = copyInParts("prefix", "a", null, 2);
+    CompleteMultipartUploadRequest overtaken = copyInParts("prefix", "a", head("prefix").eTag(), 2);
+    CompleteMultipartUploadRequest whole = copyInParts("prefix", "a", null, 4);
+    assertError("PreconditionFailed", () -> s3.completeMultipartUpload(unsure));
+    CLUSTER.write("/bucket/prefix", "e");
+    assertError("PreconditionFailed", () -> s3.completeMultipartUpload(overtaken));
+    assertEquals("abcde", get("prefix"));
+
+    s3.completeMultipartUpload(copyInParts("prefix", "a", head("prefix").eTag(), 2));
+    assertError("PreconditionFailed", () -> s3.completeMultipartUpload(whole));
+    assertEquals("ab", get("prefix"));
+    for (CompleteMultipartUploadRequest each : List.of(unsure, overtaken, whole)) {
+      s3.abortMultipartUpload(it -> it.bucket(B).key("prefix").uploadId(each.uploadId()));
+    }
+  }
+
+  @Test
+  void anUploadEndsWithItsBucket() throws Exception {
+    for (boolean throughS3 : List.of(false, true)) {
+      s3.createBucket(it -> it.bucket("reused"));
+      String id = s3.createMultipartUpload(it -> it.bucket("reused").key("old")).uploadId();
+      if (throughS3) {
+        s3.deleteBucket(it -> it.bucket("reused"));
+      } else {
+        fs.delete("/reused", true);
+      }
+      s3.createBucket(it -> it.bucket("reused"));
+
+      assertEquals(List.of(), s3.listMultipartUploads(it -> it.bucket("reused")).uploads());
+      assertError(
+          "NoSuchUpload", () -> s3.listParts(it -> it.bucket("reused").key("old").uploadId(id)));
+      assertEquals(throughS3 ? 0 : 1, staged().size());
+      fs.delete("/reused", true);
+      fs.delete("/.s3/uploads/alice", true);
+      fs.emptyTrash("/.s3");
+    }
   }
 
   @Test

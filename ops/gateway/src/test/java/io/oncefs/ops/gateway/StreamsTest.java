@@ -13,7 +13,10 @@ import io.oncefs.client.QuotaInfo;
 import io.oncefs.common.Limits;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.s3.Gateway;
+import io.oncefs.ops.s3.GatewaySettings;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -334,6 +337,105 @@ class StreamsTest {
     assertEquals(413, status);
     assertEquals(204, b.status("POST", "/limited/s", body, producer("p", 0, seq - 1, TEXT)));
     assertEquals(60_000L * seq, fs.length("/limited/s"));
+  }
+
+  @Test
+  void aGatewayDeletesTheExpiredStreamsThatAnotherHasWritten() throws Exception {
+    for (String name : List.of("expired", "valid", "deleted")) {
+      assertEquals(201, a.status("PUT", "/swept/" + name, "x", TEXT, "Stream-TTL: 1000"));
+    }
+    String deleted = fs.stat("/swept/deleted").id() + ".";
+    fs.delete("/swept/deleted", false);
+    fs.setAttribute("/swept/expired", "stream.ttl", "0".getBytes(UTF_8));
+
+    try (Gateway unused = SdkClients.startGateway(CLUSTER.masters(), TlsSettings.PLAINTEXT)) {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  !fs.exists("/swept/expired")
+                      && fs.list("/.s3/expiring").stream()
+                          .noneMatch(each -> each.name().startsWith(deleted)));
+    }
+    assertEquals(List.of("valid"), fs.list("/swept").stream().map(FileInfo::name).toList());
+  }
+
+  @Test
+  void aLiveReaderBeyondTheLimitIsToldToComeBack() throws Exception {
+    String live = "/crowded?live=long-poll&offset=" + offsetOf(a.send("PUT", "/crowded", "", TEXT));
+    GatewaySettings settings =
+        GatewaySettings.onLoopback(
+            CLUSTER.masters(), TlsSettings.PLAINTEXT, new Ports().freeRange(3));
+    try (Gateway small =
+        GatewayProvider.start(settings, "", new AdminGuard("", caller -> false), 1)) {
+      StreamClient client = new StreamClient(small);
+      CompletableFuture<HttpResponse<String>> first =
+          client.start("GET", live, "", HttpResponse.BodyHandlers.ofString());
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> small.metrics().getGauges().get("gateway.live-readers").getValue().equals(1));
+
+      HttpResponse<String> refused = client.get(live);
+      assertEquals(
+          List.of(429, "1"), List.of(refused.statusCode(), header(refused, "Retry-After")));
+      assertEquals(200, client.get("/crowded").statusCode());
+      assertEquals(204, client.status("POST", "/crowded", "x", TEXT));
+      assertEquals("x", first.get().body());
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> client.get(live).body().equals("x"));
+    }
+  }
+
+  @Test
+  void aFailedAppendOfAProducerDoesNotUseUpItsStreamSeq() throws Exception {
+    String path = "/unused/s";
+    assertEquals(201, a.status("PUT", path, "", TEXT));
+    fs.setQuota("/unused", QuotaInfo.UNLIMITED, 200_000);
+    String tooLarge = "x".repeat(300_000);
+    assertEquals(200, a.status("POST", path, "1", producer("p", 0, 0, TEXT, "Stream-Seq: 1")));
+    assertEquals(413, a.status("POST", path, tooLarge, producer("p", 0, 1, TEXT, "Stream-Seq: 3")));
+
+    assertEquals(409, b.status("POST", path, "-", producer("p", 1, 0, TEXT, "Stream-Seq: 1")));
+    assertEquals(200, b.status("POST", path, "2", producer("p", 1, 0, TEXT, "Stream-Seq: 2")));
+    assertEquals(409, b.status("POST", path, "-", TEXT, "Stream-Seq: 2"));
+    assertEquals(204, b.status("POST", path, "3", TEXT, "Stream-Seq: 3"));
+
+    // Another writer waits until the failed request can no longer be in flight.
+    assertEquals(413, a.status("POST", path, tooLarge, producer("p", 1, 1, TEXT, "Stream-Seq: 4")));
+    assertEquals(409, b.status("POST", path, "-", TEXT, "Stream-Seq: 3"));
+    assertEquals(503, b.status("POST", path, "4", TEXT, "Stream-Seq: 4"));
+    String reservation = new String(fs.attributes(path).get("stream.seq./reserved"), UTF_8);
+    fs.setAttribute(
+        path, "stream.seq./reserved", reservation.replaceFirst("\\d+\n", "0\n").getBytes(UTF_8));
+    assertEquals(204, b.status("POST", path, "4", TEXT, "Stream-Seq: 4"));
+    assertEquals(409, a.status("POST", path, "-", producer("p", 1, 1, TEXT, "Stream-Seq: 4")));
+    assertEquals("1234", CLUSTER.read(path));
+  }
+
+  /**
+   * A restore of the masters leaves a file like this one: with a new revision, and older
+   * attributes.
+   */
+  @Test
+  void aStreamSeqThatWasLostMustBeNamedAgain() throws Exception {
+    assertEquals(201, a.status("PUT", "/lost", "-", TEXT));
+    fs.truncate("/lost", 0);
+    assertEquals(204, a.status("POST", "/lost", "1", TEXT, "Stream-Seq: 1"));
+    String name =
+        fs.attributes("/lost").keySet().stream()
+            .filter(each -> each.startsWith("stream.seq."))
+            .findAny()
+            .orElseThrow();
+    fs.removeAttribute("/lost", name);
+
+    HttpResponse<String> retry = b.send("POST", "/lost", "1", TEXT, "Stream-Seq: 1");
+    assertEquals(410, retry.statusCode());
+    assertTrue(retry.body().contains("oncefs attr set /lost " + name + " VALUE"), retry.body());
+    CLUSTER.exits(0, "attr", "set", "/lost", name, "1");
+    assertEquals(409, b.status("POST", "/lost", "1", TEXT, "Stream-Seq: 1"));
+    assertEquals(204, b.status("POST", "/lost", "2", TEXT, "Stream-Seq: 2"));
   }
 
   @Test

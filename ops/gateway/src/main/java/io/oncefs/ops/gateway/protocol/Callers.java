@@ -4,6 +4,7 @@ import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.s3.AccessKey;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,15 @@ public interface Callers {
    * @param key null for an anonymous request
    */
   Caller acquire(@Nullable AccessKey key);
+
+  /**
+   * Returns a caller for background work, which stays usable until it is released. It has the
+   * user's access key with the most of these groups and with no others, so the work outlasts the
+   * replacement of a key but gains no rights by it.
+   *
+   * @throws IOException if the user has no such key
+   */
+  Caller acquire(String user, Set<String> groups) throws IOException;
 
   /**
    * Returns the caller behind a bearer token, or behind an access key as {@code ID:SECRET}. It

@@ -242,7 +242,7 @@ final class FileBlobStore implements BlobStore {
   public void deleteBucket(String name) {
     call(
         () -> {
-          buckets().delete(bucket(name));
+          uploads().deleteWith(bucket(name));
           return name;
         });
   }

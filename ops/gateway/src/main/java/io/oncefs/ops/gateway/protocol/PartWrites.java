@@ -26,12 +26,16 @@ final class PartWrites {
   }
 
   Digests put(Payload payload) throws IOException {
+    return uploads.putPart(upload, number, prepared(payload));
+  }
+
+  private Payload prepared(Payload payload) throws IOException {
     FlexChecksum algorithm = FlexChecksum.fromAlgorithmName(upload.algorithm());
     if (algorithm != null) {
       payload.compute(algorithm);
     }
     exchange.reserve(FileBlobStore.uploadBuffers(payload.length()));
-    return uploads.putPart(upload, number, payload);
+    return payload;
   }
 
   /**
@@ -54,7 +58,14 @@ final class PartWrites {
     exchange.reserve(FileBlobStore.uploadBuffers(bytes.length()) + bytes.buffers());
     try (InputStream content = bytes.open(opened)) {
       uploads.addSource(upload, source);
-      Digests digests = put(new Payload(content, bytes.length()));
+      Digests digests =
+          uploads.copyPart(
+              upload,
+              number,
+              prepared(new Payload(content, bytes.length())),
+              info,
+              bytes.start(),
+              conditions);
       return new Xml("CopyPartResult")
           .add("LastModified", info.modified())
           .add("ETag", digests.quotedEtag())

@@ -118,7 +118,6 @@ final class UploadCompletion {
             HexFormat.of().formatHex(etag.digest()) + "-" + parts.size(),
             upload.algorithm(),
             checksum == null ? "" : checksum.value());
-    uploads.complete(upload, parts, digests, exchange.request.preconditions(""));
-    return digests.etag();
+    return uploads.complete(upload, parts, digests, exchange.request.preconditions("")).etag();
   }
 }

@@ -22,17 +22,21 @@ import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.Resolution;
 import io.oncefs.client.SequenceReused;
 import io.oncefs.client.WriterFenced;
+import io.oncefs.client.WriterInfo;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.runtime.Entropy;
 import io.oncefs.runtime.real.DaemonPool;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.gaul.s3proxy.blobstore.MD5;
 import org.jspecify.annotations.Nullable;
@@ -183,8 +187,11 @@ public final class Appends {
     Appender writer(Writers writers, FileInfo file, int generation) throws IOException {
       // On a secure cluster, only this prefix lets a user have a writer in another user's file.
       String owner = caller.secure() ? "@" + caller.user() + "/" : "";
-      return writers.get(
-          caller.fs(), file, owner + "s3-" + (offset >>> OFFSET_BITS) + "-" + generation);
+      return writers.get(caller.fs(), file, owner + plainName(generation));
+    }
+
+    String plainName(int generation) {
+      return "s3-" + (offset >>> OFFSET_BITS) + "-" + generation;
     }
 
     AppendResult appendWith(Appender writer) throws OnceFsException {
@@ -307,7 +314,28 @@ public final class Appends {
         }
       }
       if (writer.lastSequence() < firstSequence(request.offset())) {
+        return request.caller().secure() && isLastInPlaintext(request, file);
+      }
+    }
+  }
+
+  /**
+   * Whether the request is the last one that was stored before the cluster moved to TLS. A user may
+   * list the writers of that time but not open them, so their earlier records cannot be found.
+   */
+  private static boolean isLastInPlaintext(Request request, FileInfo file) throws IOException {
+    OnceFs fs = request.caller().fs();
+    for (int generation = 0; ; generation++) {
+      Optional<WriterInfo> writer = fs.writers(file.id()).find(request.plainName(generation));
+      if (writer.isEmpty()) {
         return false;
+      } else if (writer.get().lastSequence() == request.sequence()) {
+        // The sequence is also used up by an append whose condition has failed.
+        try (InputStream stored =
+            fs.channel(file).stream(
+                request.offset(), request.offset() + request.bytes().length, 0)) {
+          return Arrays.equals(request.bytes(), stored.readAllBytes());
+        }
       }
     }
   }

@@ -77,21 +77,10 @@ public final class Buckets {
       fs.mkdirs(root);
     }
     try {
-      if (!caller.secure()) {
+      if (caller.secure()) {
+        fs.mkdir(path, PRIVATE);
+      } else {
         fs.mkdir(path);
-        return;
-      }
-      // Make the directory private before renaming it into place, so that a failure cannot leave it
-      // readable.
-      Staging staging = new Staging(caller);
-      String staged = staging.newPath();
-      try {
-        fs.mkdir(staged);
-        fs.chmod(staged, PRIVATE);
-        fs.rename(staged, path);
-      } catch (OnceFsException failed) {
-        staging.discard(staged);
-        throw failed;
       }
     } catch (AlreadyExists taken) {
       boolean own =
@@ -104,7 +93,7 @@ public final class Buckets {
   }
 
   /** Deletes an empty bucket. */
-  public void delete(ObjectPath bucket) throws IOException {
+  void delete(ObjectPath bucket) throws IOException {
     try {
       FileInfo found = fs.stat(bucket.bucket());
       if (!found.directory()) {

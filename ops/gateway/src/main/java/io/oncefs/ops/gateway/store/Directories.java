@@ -165,8 +165,7 @@ final class Directories {
   /** Makes a directory an object, which stays when it is empty. */
   void mark(ObjectPath directory, Map<String, String> headers) throws IOException {
     create(directory);
-    fs.setAttribute(directory.path(), MARKER, new byte[0]);
-    ObjectInfo.replaceHeaders(fs, directory.path(), headers);
+    ObjectInfo.replacingHeaders(fs, directory.path(), headers).set(MARKER, new byte[0]).apply();
   }
 
   /** Deletes the key of a directory. The keys below it stay. */
@@ -174,8 +173,7 @@ final class Directories {
     try {
       fs.delete(directory.path(), false, FileCondition.ifId(found.id()));
     } catch (DirectoryNotEmpty stays) {
-      ObjectInfo.replaceHeaders(fs, directory.path(), Map.of());
-      fs.removeAttribute(directory.path(), MARKER);
+      ObjectInfo.replacingHeaders(fs, directory.path(), Map.of()).remove(MARKER).apply();
       // The directory's last entry may have been deleted while it was still marked.
       prune(directory);
     }

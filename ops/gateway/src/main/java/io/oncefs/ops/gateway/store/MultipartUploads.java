@@ -12,6 +12,7 @@ import io.oncefs.client.Trimmed;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.runtime.real.DaemonPool;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -26,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A user's multipart uploads. Each is a directory in the staging area, with a file for each part
@@ -33,13 +36,20 @@ import java.util.regex.Pattern;
  *
  * <p>Completing concatenates clones of the parts, so it copies no data, and the upload stays intact
  * until the object is published. It can be repeated after any failure.
+ *
+ * <p>An upload whose parts are a copy of its own object keeps that file, so that no append is lost.
+ * An upload belongs to the bucket that it was begun in, and not to a later one of the same name.
  */
 public final class MultipartUploads {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final String DESCRIPTION = "/upload";
   private static final String TARGET = ObjectInfo.PREFIX + "target";
+  private static final String BUCKET = ObjectInfo.PREFIX + "bucket";
   private static final String SOURCE = ObjectInfo.PREFIX + "source.";
   private static final String CHECKSUM = ObjectInfo.PREFIX + "checksum";
+
+  /** A client looks an object up at most this long before it begins an upload that copies it. */
+  private static final long LOOKUP_MILLIS_MAX = Duration.ofHours(1).toMillis();
 
   /** Concurrent clones share the masters' syncs. */
   private static final ExecutorService CLONES = DaemonPool.of("gateway-clones", 16);
@@ -88,10 +98,12 @@ public final class MultipartUploads {
     if (object.isDirectory()) {
       throw ObjectStore.directoryWithContent();
     }
+    long bucket = new Buckets(caller).require(object).id();
     objects.checkWritable(object, Preconditions.NONE);
     String id = Staging.newId();
     ObjectInfo.withHeaders(fs.newFile(directory(id) + DESCRIPTION), headers)
         .attribute(TARGET, object.path().getBytes(UTF_8))
+        .attribute(BUCKET, Long.toString(bucket).getBytes(UTF_8))
         .attribute(CHECKSUM, (algorithm + (fullObject ? " full" : "")).getBytes(UTF_8))
         .create();
     return id;
@@ -103,7 +115,9 @@ public final class MultipartUploads {
       Map<String, byte[]> stored =
           ID.matcher(id).matches() ? fs.attributes(directory(id) + DESCRIPTION) : Map.of();
       if (object.isDirectory()
-          || !Arrays.equals(stored.get(TARGET), object.path().getBytes(UTF_8))) {
+          || !Arrays.equals(stored.get(TARGET), object.path().getBytes(UTF_8))
+          || !belongsTo(
+              new Buckets(caller).require(object), stored.get(BUCKET), fs.stat(directory(id)))) {
         throw missing();
       }
       String[] checksum =
@@ -114,6 +128,13 @@ public final class MultipartUploads {
     }
   }
 
+  /** Uploads of version 0.2.0 do not name their bucket, but cannot be older than it. */
+  private boolean belongsTo(FileInfo bucket, byte @Nullable [] named, FileInfo upload) {
+    return named != null
+        ? new String(named, UTF_8).equals(Long.toString(bucket.id()))
+        : upload.createdMillis() >= bucket.createdMillis();
+  }
+
   /** Whether an object is the result of the upload with an id. */
   public boolean hasProduced(ObjectPath object, String id) throws IOException {
     ObjectInfo current = objects.find(object);
@@ -122,10 +143,10 @@ public final class MultipartUploads {
 
   /** Returns the uploads into a bucket. */
   public List<Summary> list(ObjectPath bucket) throws IOException {
-    new Buckets(caller).requireReadable(bucket);
+    FileInfo directory = new Buckets(caller).requireReadable(bucket);
     String inside = bucket.path() + "/";
     List<Summary> uploads = new ArrayList<>();
-    targets()
+    targets(directory)
         .forEach(
             (each, target) -> {
               if (target.startsWith(inside)) {
@@ -139,16 +160,36 @@ public final class MultipartUploads {
     return uploads;
   }
 
-  /** Returns the directories of the user's uploads, each with the path of its object. */
-  private Map<FileInfo, String> targets() throws OnceFsException {
+  /** Deletes an empty bucket, and frees the user's uploads into it. Those of other users expire. */
+  public void deleteWith(ObjectPath bucket) throws IOException {
+    Buckets buckets = new Buckets(caller);
+    Map<FileInfo, String> uploads = targets(buckets.require(bucket));
+    buckets.delete(bucket);
+    uploads.forEach(
+        (upload, target) -> {
+          if (target.startsWith(bucket.path() + "/")) {
+            staging.discard(upload.path());
+          }
+        });
+  }
+
+  /**
+   * Returns the directories of the user's uploads, each with the path of its object. Those into an
+   * earlier bucket with the name of this one are left out.
+   */
+  private Map<FileInfo, String> targets(FileInfo bucket) throws OnceFsException {
     List<FileInfo> all = fs.exists(staging.directory()) ? fs.list(staging.directory()) : List.of();
-    Map<String, byte[]> stored =
-        fs.attributeOfEach(all.stream().map(each -> each.path() + DESCRIPTION).toList(), TARGET);
+    List<String> descriptions = all.stream().map(each -> each.path() + DESCRIPTION).toList();
+    Map<String, byte[]> stored = fs.attributeOfEach(descriptions, TARGET);
+    Map<String, byte[]> buckets = fs.attributeOfEach(descriptions, BUCKET);
     Map<FileInfo, String> targets = new LinkedHashMap<>();
     for (FileInfo each : all) {
       byte[] target = stored.get(each.path() + DESCRIPTION);
-      if (target != null) {
-        targets.put(each, new String(target, UTF_8));
+      String path = target == null ? null : new String(target, UTF_8);
+      if (path != null
+          && (!path.startsWith(bucket.path() + "/")
+              || belongsTo(bucket, buckets.get(each.path() + DESCRIPTION), each))) {
+        targets.put(each, path);
       }
     }
     return targets;
@@ -156,10 +197,55 @@ public final class MultipartUploads {
 
   /** Stores a part, in place of an earlier one with its number. */
   public Digests putPart(Upload upload, int number, Content content) throws IOException {
+    return putPart(upload, number, content, Map.of());
+  }
+
+  /**
+   * Stores a part that is a copy of a range of an object.
+   *
+   * @param source the version that the range is read from
+   * @param conditions those of the request on the source
+   */
+  public Digests copyPart(
+      Upload upload,
+      int number,
+      Content content,
+      ObjectInfo source,
+      long start,
+      Preconditions conditions)
+      throws IOException {
+    FileInfo file = source.file();
+    if (!file.path().equals(upload.object().path())) {
+      return putPart(upload, number, content);
+    }
+    long end = start + content.length();
+    String etags = conditions.ifMatch();
+    boolean sizeKnown =
+        end == source.size()
+            || source.digests().areOfContent(file)
+            || (etags != null && Preconditions.etagsIn(etags).contains(source.digests().etag()))
+            || file.modifiedMillis() < begunMillis(upload) - LOOKUP_MILLIS_MAX;
+    OwnRange range =
+        new OwnRange(
+            file.id(), file.revisions().at(source.size()), source.size(), start, end, sizeKnown);
+    return putPart(upload, number, content, Map.of(OwnRange.NAME, range.text()));
+  }
+
+  private long begunMillis(Upload upload) throws IOException {
+    try {
+      return fs.stat(directory(upload.id())).createdMillis();
+    } catch (NotFound ended) {
+      throw missing();
+    }
+  }
+
+  private Digests putPart(
+      Upload upload, int number, Content content, Map<String, String> attributes)
+      throws IOException {
     String part = directory(upload.id()) + "/" + number;
     PartQuotas quotas = new PartQuotas(fs, upload.object());
-    quotas.require(this::bytesByTarget, part, content.length());
-    try (FileUpload file = staging.upload(part, content, Map.of(), true)) {
+    quotas.require(() -> bytesByTarget(upload), part, content.length());
+    try (FileUpload file = staging.upload(part, content, attributes, true)) {
       file.write(content);
       file.publish();
     } catch (Trimmed byRetention) {
@@ -169,7 +255,7 @@ public final class MultipartUploads {
     }
     try {
       // Parts that arrive together have each passed the first check without the others.
-      quotas.require(this::bytesByTarget, part, content.length());
+      quotas.require(() -> bytesByTarget(upload), part, content.length());
     } catch (S3Error overQuota) {
       staging.discard(part);
       throw overQuota;
@@ -178,9 +264,9 @@ public final class MultipartUploads {
   }
 
   /** Returns the bytes that the user's unfinished uploads hold, by the path of their object. */
-  private Map<String, Long> bytesByTarget() throws OnceFsException {
+  private Map<String, Long> bytesByTarget(Upload upload) throws OnceFsException {
     Map<String, Long> bytes = new HashMap<>();
-    for (Map.Entry<FileInfo, String> each : targets().entrySet()) {
+    for (Map.Entry<FileInfo, String> each : targets(fs.stat(upload.object().bucket())).entrySet()) {
       try {
         long sum = fs.list(each.getKey().path()).stream().mapToLong(FileInfo::length).sum();
         bytes.merge(each.getValue(), sum, Long::sum);
@@ -250,11 +336,73 @@ public final class MultipartUploads {
    * Publishes the object and ends the upload.
    *
    * @param parts in order, as {@link #parts} returned them
+   * @return the digests of the object, which differ from the given ones if it is a log that was
+   *     kept
    */
-  public void complete(
+  public Digests complete(
       Upload upload, List<ObjectInfo> parts, Digests digests, Preconditions conditions)
       throws IOException {
     objects.checkWritable(upload.object(), conditions);
+    Map<String, byte[]> stored =
+        fs.attributeOfEach(
+            parts.stream().map(each -> each.file().path()).toList(),
+            ObjectInfo.PREFIX + OwnRange.NAME);
+    List<OwnRange> ranges =
+        parts.stream()
+            .map(each -> OwnRange.of(stored.get(each.file().path())))
+            .filter(Objects::nonNull)
+            .toList();
+    Digests result = digests;
+    if (ranges.isEmpty()) {
+      publish(upload, parts, digests, conditions);
+    } else {
+      result = completeOwnCopy(upload, parts, ranges, digests, conditions);
+    }
+    staging.discard(directory(upload.id()));
+    return result;
+  }
+
+  /**
+   * Keeps the file if the parts are a whole copy of it. Otherwise replaces it only if the client
+   * has seen all of it.
+   */
+  private Digests completeOwnCopy(
+      Upload upload,
+      List<ObjectInfo> parts,
+      List<OwnRange> ranges,
+      Digests digests,
+      Preconditions conditions)
+      throws IOException {
+    for (int attempt = 0; attempt < ObjectStore.ATTEMPTS; attempt++) {
+      ObjectInfo current = objects.head(upload.object());
+      if (current.parts().upload().equals(PartLayout.tokenOf(upload.object(), upload.id()))) {
+        return current.digests();
+      }
+      conditions.require(current);
+      boolean whole = ranges.size() == parts.size() && OwnRange.areWhole(ranges);
+      if (!ranges.stream().allMatch(each -> each.isStillIn(current.file()))
+          || !(whole || OwnRange.haveSeen(ranges, current.size()))) {
+        throw new S3Error(
+            Code.PreconditionFailed,
+            "The upload copies parts of its own object, which may have changed since its size was"
+                + " read. Begin it again, with x-amz-copy-source-if-match.");
+      } else if (!whole) {
+        publish(
+            upload, parts, digests, new Preconditions(current.digests().etag(), null, null, null));
+        return digests;
+      }
+      ObjectInfo updated =
+          objects.update(current, upload.headers(), digests, PartLayout.of(upload, parts));
+      if (updated != null) {
+        return updated.digests();
+      }
+    }
+    throw S3Error.contended(upload.object().key());
+  }
+
+  private void publish(
+      Upload upload, List<ObjectInfo> parts, Digests digests, Preconditions conditions)
+      throws IOException {
     String work = staging.newPath();
     try {
       String whole = work + "/object";
@@ -264,11 +412,12 @@ public final class MultipartUploads {
       digests.store(fs, file);
       fs.setAttribute(
           whole, PartLayout.ATTRIBUTE, PartLayout.of(upload, parts).encode(digests.etag()));
-      objects.publish(whole, upload.object(), conditions, sourcesOf(upload));
+      // Cloning many parts takes a while, in which the bucket may have been deleted.
+      objects.publish(
+          whole, get(upload.object(), upload.id()).object(), conditions, sourcesOf(upload));
     } finally {
       staging.discard(work);
     }
-    staging.discard(directory(upload.id()));
   }
 
   private List<String> cloneAll(List<ObjectInfo> parts, String work) throws IOException {

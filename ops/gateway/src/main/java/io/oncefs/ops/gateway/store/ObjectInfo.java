@@ -2,12 +2,13 @@ package io.oncefs.ops.gateway.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.client.AttributeUpdate;
 import io.oncefs.client.FileBuilder;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
-import io.oncefs.client.OnceFsException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -24,10 +25,19 @@ public record ObjectInfo(
   /** The start of the names of all attributes that the gateway uses. */
   static final String PREFIX = "s3.";
 
+  private static final List<String> FIXED_HEADERS =
+      List.of(
+          "cache-control",
+          "content-disposition",
+          "content-encoding",
+          "content-language",
+          "content-type",
+          "expires",
+          Tags.HEADER);
+  private static final String METADATA = "x-amz-meta-";
   private static final Pattern HEADER =
       Pattern.compile(
-          "cache-control|content-(disposition|encoding|language|type)|expires|x-amz-tagging"
-              + "|x-amz-meta-[a-z0-9!#$%&'*+.^_`|~-]+");
+          String.join("|", FIXED_HEADERS) + "|" + METADATA + "[a-z0-9!#$%&'*+.^_`|~-]+");
 
   /** Describes an object without its headers. */
   ObjectInfo(FileInfo file, Digests digests) {
@@ -88,17 +98,12 @@ public record ObjectInfo(
     return file;
   }
 
-  /** Makes these the headers of an existing file or directory. This is not atomic. */
-  static void replaceHeaders(OnceFs fs, String path, Map<String, String> headers)
-      throws OnceFsException {
-    for (String old : headersIn(fs.attributes(path)).keySet()) {
-      if (!headers.containsKey(old)) {
-        fs.removeAttribute(path, PREFIX + old);
-      }
-    }
-    for (Map.Entry<String, String> each : headers.entrySet()) {
-      fs.setAttribute(path, PREFIX + each.getKey(), each.getValue().getBytes(UTF_8));
-    }
+  /** Returns the update that makes these the headers of an existing file or directory. */
+  static AttributeUpdate replacingHeaders(OnceFs fs, String path, Map<String, String> headers) {
+    AttributeUpdate update = fs.updateAttributes(path).removePrefix(PREFIX + METADATA);
+    FIXED_HEADERS.forEach(name -> update.remove(PREFIX + name));
+    headers.forEach((name, value) -> update.set(PREFIX + name, value.getBytes(UTF_8)));
+    return update;
   }
 
   /** Returns the modification time in whole seconds, as HTTP has it. */

@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.AttributeUpdate;
 import io.oncefs.client.FileCondition;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
@@ -289,7 +290,8 @@ public final class ObjectStore {
   }
 
   /**
-   * Copies an object by cloning its file.
+   * Copies an object by cloning its file. A copy onto itself keeps the file, and changes only its
+   * headers and its modification time.
    *
    * @param headers gives the headers of the copy for those of the source
    */
@@ -310,6 +312,13 @@ public final class ObjectStore {
       } else if (to.isDirectory()) {
         withParent(to, () -> directories.mark(to, wanted));
         return head(to);
+      } else if (from.equals(to)) {
+        conditions.require(source);
+        ObjectInfo updated = update(source, wanted, source.digests(), null);
+        if (updated != null) {
+          return updated;
+        }
+        continue;
       }
       String staged = staging.newPath();
       try {
@@ -323,7 +332,7 @@ public final class ObjectStore {
             source.digests().store(fs, copy);
           }
           if (!wanted.equals(source.headers())) {
-            ObjectInfo.replaceHeaders(fs, staged, wanted);
+            ObjectInfo.replacingHeaders(fs, staged, wanted).apply();
           }
           publish(staged, to, conditions, limit == null ? List.of() : List.of(limit));
           return new ObjectInfo(
@@ -336,6 +345,33 @@ public final class ObjectStore {
       staging.discard(staged);
     }
     throw S3Error.contended(from.key());
+  }
+
+  /**
+   * Gives a file other headers and a new modification time. Its bytes and its writers stay, and
+   * appends go on meanwhile.
+   *
+   * @param digests those of its bytes. They are stored only if it has stored digests, because an
+   *     append relies on a log having none.
+   * @param parts the layout that belongs to the digests; null to keep the stored one
+   * @return null if the object has changed in a way that matters, so that nothing was done
+   */
+  @Nullable ObjectInfo update(
+      ObjectInfo object, Map<String, String> headers, Digests digests, @Nullable PartLayout parts)
+      throws OnceFsException {
+    FileInfo file = object.file();
+    AttributeUpdate update = ObjectInfo.replacingHeaders(fs, file.path(), headers).touch();
+    try {
+      if (!object.digests().areOfContent(file)) {
+        return new ObjectInfo(update.apply(FileCondition.ifId(file.id())), object.digests());
+      } else if (parts != null) {
+        update.set(PartLayout.ATTRIBUTE, parts.encode(digests.etag()));
+      }
+      update.contentAttribute(Digests.ATTRIBUTE, digests.text().getBytes(UTF_8));
+      return new ObjectInfo(update.apply(unchanged(file)), digests);
+    } catch (NotFound | PreconditionFailed changed) {
+      return null;
+    }
   }
 
   /** Clones this version of a file; null if it was replaced or cut meanwhile. */

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the expired streams that nobody asks for. It knows those that were created or appended to
- * through this gateway since its start, and acts as the user who did so.
+ * through this gateway since its start, and acts as the user who did so. {@link ExpiringStreams}
+ * covers the others, but is slower and needs an access key of that user.
  */
 public final class ExpiryQueue {
   private static final Logger LOG = LoggerFactory.getLogger(ExpiryQueue.class);
@@ -26,6 +27,7 @@ public final class ExpiryQueue {
 
   private final Streams streams;
   private final Callers callers;
+  private final ExpiringStreams listed;
   private final Cache<String, Entry> entries =
       Caffeine.newBuilder()
           .maximumWeight(BYTES_MAX)
@@ -35,7 +37,8 @@ public final class ExpiryQueue {
           .executor(Runnable::run)
           .build();
 
-  public ExpiryQueue(Streams streams, Callers callers) {
+  public ExpiryQueue(Streams streams, Callers callers, ExpiringStreams listed) {
+    this.listed = listed;
     this.streams = streams;
     this.callers = callers;
   }
@@ -52,6 +55,7 @@ public final class ExpiryQueue {
             : streams.deadlineMillis(stream);
     if (deadline != Long.MAX_VALUE) {
       entries.put(stream.path(), new Entry(bearer, deadline));
+      listed.add(stream);
     }
   }
 

@@ -37,6 +37,14 @@ public record Producer(String id, long epoch, long seq) {
     return Long.parseLong(text);
   }
 
+  /**
+   * Returns the name of a producer's writer. The prefix keeps it apart from those of other
+   * programs.
+   */
+  static String writerOf(String id) {
+    return "producer:" + id;
+  }
+
   /** Returns the writer's sequence number, which is never 0. */
   long sequence() {
     return (epoch << SEQ_BITS | seq) + 1;

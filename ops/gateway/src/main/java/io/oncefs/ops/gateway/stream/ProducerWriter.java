@@ -28,17 +28,38 @@ final class ProducerWriter {
 
   /** A check that runs if the request is the producer's next one, just before it is stored. */
   interface Precondition {
-    void check() throws IOException;
+    /**
+     * @param previous the writer's last sequence, which the request is going to follow
+     */
+    void check(long previous) throws IOException;
   }
 
   private final SharedWriter writer;
   private final Clock clock;
   private final PriorityQueue<Long> inFlight = new PriorityQueue<>();
   private long confirmed;
+  private volatile boolean continued;
 
   ProducerWriter(SharedWriter writer, Clock clock) {
     this.writer = writer;
     this.clock = clock;
+  }
+
+  /**
+   * Lets a producer go on after the move to TLS, which has given its writer another name. An empty
+   * record takes the new writer to the sequence of the old one.
+   */
+  void continueFromPlaintext(StreamFile stream, Producer producer) throws IOException {
+    if (stream.caller().secure() && !continued) {
+      long earlier =
+          writer.lastSequence() > 0
+              ? 0
+              : stream.plaintextSequence(Producer.writerOf(producer.id()));
+      if (earlier > 0) {
+        SharedWriter.Result unused = writer.appendAfter(0, earlier, new byte[0]);
+      }
+      continued = true;
+    }
   }
 
   Accepted append(Producer request, byte[] bytes, @Nullable Precondition precondition)
@@ -56,7 +77,7 @@ final class ProducerWriter {
           return new Accepted(request.unlessFenced(expected), -1);
         } else if (request.follows(expected)) {
           if (precondition != null) {
-            precondition.check();
+            precondition.check(expected);
           }
           SharedWriter.Result result = writer.appendAfter(expected, sequence, bytes);
           last = result.lastSequence();

@@ -104,12 +104,15 @@ public final class StreamAppends {
     Producer latest = null;
     long end;
     if (producer != null) {
+      ProducerWriter writer = writerOf(stream, producer);
+      writer.continueFromPlaintext(stream, producer);
       ProducerWriter.Accepted accepted =
-          writerOf(stream, producer)
-              .append(
-                  producer,
-                  bytes,
-                  seq == null ? null : () -> registerOf(stream).reserve(stream, seq, producer));
+          writer.append(
+              producer,
+              bytes,
+              seq == null
+                  ? null
+                  : previous -> registerOf(stream).reserve(stream, seq, producer, previous));
       latest = accepted.latest();
       end = accepted.end();
     } else if (seq != null) {
@@ -175,16 +178,16 @@ public final class StreamAppends {
   }
 
   private ProducerWriter writerOf(StreamFile stream, Producer producer) throws OnceFsException {
-    // The prefix keeps producers apart from the named writers of other programs.
-    Key key = keyOf(stream, "producer:" + producer.id());
+
+    Key key = keyOf(stream, Producer.writerOf(producer.id()));
     SharedWriter writer = stream.fs().sharedWriter(key.file(), key.writer());
     return producers.get(key, absent -> new ProducerWriter(writer, host.clock()));
   }
 
   private SeqRegister registerOf(StreamFile stream) throws OnceFsException {
-    Key key = keyOf(stream, "stream-seq");
+    Key key = keyOf(stream, SeqRegister.WRITER);
     SharedWriter writer = stream.fs().sharedWriter(key.file(), key.writer());
-    return registers.get(key, absent -> new SeqRegister(writer, host.entropy()));
+    return registers.get(key, absent -> new SeqRegister(writer, host));
   }
 
   private static Key keyOf(StreamFile stream, String writer) {

@@ -151,13 +151,10 @@ public final class StreamCreation {
       return;
     }
     fs.mkdirs(root);
-    String staged = beside(path.substring(0, end));
-    fs.mkdir(staged);
     try {
-      fs.chmod(staged, PRIVATE_DIRECTORY);
-      fs.rename(staged, path.substring(0, end));
+      fs.mkdir(path.substring(0, end), PRIVATE_DIRECTORY);
     } catch (AlreadyExists meanwhile) {
-      discard(fs, staged);
+      // Another request has created it.
     }
   }
 

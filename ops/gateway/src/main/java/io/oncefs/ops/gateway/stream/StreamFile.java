@@ -2,7 +2,9 @@ package io.oncefs.ops.gateway.stream;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.client.ReadChannel;
+import io.oncefs.client.WriterInfo;
 import io.oncefs.ops.gateway.store.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,6 +37,13 @@ public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config
   /** Returns the name of one of the caller's writers. On a secure cluster, it names its user. */
   String writerName(String name) {
     return caller.secure() ? "@" + caller.user() + "/" + name : name;
+  }
+
+  /** Returns the last sequence that a writer had before the cluster moved to TLS, or 0. */
+  long plaintextSequence(String name) throws OnceFsException {
+    return caller.secure()
+        ? fs().writers(info().id()).find(name).map(WriterInfo::lastSequence).orElse(0L)
+        : 0;
   }
 
   /** Returns the offset after the last committed byte. */

@@ -7,6 +7,7 @@ import io.oncefs.client.PermissionDenied;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.stream.MemoryBudget;
+import io.oncefs.ops.gateway.stream.Producer;
 import io.oncefs.ops.gateway.stream.StreamError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -98,7 +99,7 @@ final class Exchange {
     } catch (StreamError refused) {
       fail(refused);
     } catch (PermissionDenied denied) {
-      // Clients take 403 for a fenced epoch, and ask for a new token only after 401.
+      // Clients ask for a new token only after 401.
       fail(
           hasLostToken()
               ? StreamError.unauthorized("the token has expired or was revoked")
@@ -164,6 +165,11 @@ final class Exchange {
   void fail(StreamError error) {
     if (response.isCommitted()) {
       callback.succeeded();
+    } else if (error.status() == 403
+        && !error.headers().containsKey(Producer.EPOCH)
+        && http.getHeaders().contains(Producer.ID)) {
+      // A producer takes any 403 for a fenced epoch, and may then renumber its requests.
+      fail(StreamError.unauthorized(String.valueOf(error.getMessage())));
     } else if (!bodyRead) {
       bodyRead = true;
       var unused = BodyReader.read(http, bodies, error).whenComplete((none, same) -> fail(error));

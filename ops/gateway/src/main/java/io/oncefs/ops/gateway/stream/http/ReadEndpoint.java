@@ -18,7 +18,6 @@ import org.eclipse.jetty.server.Request;
 
 /** Answers GET requests, and limits the number of live ones. */
 final class ReadEndpoint {
-  private static final int LIVE_READERS_MAX = 4_096;
 
   /** Shorter than the idle timeout of connections, here and in most proxies. */
   private static final Duration EVENTS_LIFETIME = Duration.ofSeconds(50);
@@ -27,11 +26,19 @@ final class ReadEndpoint {
   private final SharedTails tails;
   private final Host host;
   private final Duration longPollTimeout;
-  private final Semaphore places = new Semaphore(LIVE_READERS_MAX);
+  private final int liveReadersMax;
+  private final Semaphore places;
   private final Set<LiveRead> live = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
 
-  ReadEndpoint(StreamReads reads, SharedTails tails, Host host, Duration longPollTimeout) {
+  ReadEndpoint(
+      StreamReads reads,
+      SharedTails tails,
+      Host host,
+      Duration longPollTimeout,
+      int liveReadersMax) {
+    this.liveReadersMax = liveReadersMax;
+    this.places = new Semaphore(liveReadersMax);
     this.reads = reads;
     this.tails = tails;
     this.host = host;
@@ -60,7 +67,7 @@ final class ReadEndpoint {
     exchange.operation = events ? "StreamEvents" : "StreamLongPoll";
     if (!places.tryAcquire()) {
       throw new StreamError(
-              429, "the gateway has " + LIVE_READERS_MAX + " live readers; use another one")
+              429, "the gateway has " + liveReadersMax + " live readers; use another one")
           .with("Retry-After", 1);
     }
     Request.addCompletionListener(exchange.http, failure -> places.release());

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.gateway.protocol.Callers;
 import io.oncefs.ops.gateway.protocol.GatewayMetrics;
 import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.stream.ExpiringStreams;
 import io.oncefs.ops.gateway.stream.ExpiryQueue;
 import io.oncefs.ops.gateway.stream.MemoryBudget;
 import io.oncefs.ops.gateway.stream.Producer;
@@ -40,6 +42,7 @@ import org.eclipse.jetty.util.Callback;
  */
 public final class StreamHandler extends Handler.Abstract.NonBlocking {
   public static final int CONNECTIONS_MAX = 8_192;
+  public static final int LIVE_READERS_MAX = 4_096;
 
   static final String METHODS = "GET, HEAD, PUT, POST, DELETE, OPTIONS";
 
@@ -60,9 +63,17 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
   private final SharedTails tails;
   private final ReadEndpoint reads;
   private final ExpiryQueue expiry;
+  private final ExpiringStreams expiring;
+  private final Callers callers;
 
   public StreamHandler(
-      GatewaySettings settings, Callers callers, Host host, MetricRegistry registry, Audit audit) {
+      GatewaySettings settings,
+      int liveReadersMax,
+      Callers callers,
+      ExpiringStreams expiring,
+      Host host,
+      MetricRegistry registry,
+      Audit audit) {
     this.root = settings.root();
     this.host = host;
     this.duplicates = registry.counter("gateway.duplicate-appends");
@@ -74,8 +85,14 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
     this.tails = new SharedTails(task -> getServer().getThreadPool().execute(task), readMemory);
     this.reads =
         new ReadEndpoint(
-            new StreamReads(streams, readMemory), tails, host, settings.longPollTimeout());
-    this.expiry = new ExpiryQueue(streams, callers);
+            new StreamReads(streams, readMemory),
+            tails,
+            host,
+            settings.longPollTimeout(),
+            liveReadersMax);
+    this.expiry = new ExpiryQueue(streams, callers, expiring);
+    this.expiring = expiring;
+    this.callers = callers;
     registry.registerGauge("gateway.live-readers", reads::liveReaders);
   }
 
@@ -186,6 +203,11 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
   public void maintain() {
     appends.closeIdle();
     expiry.run(host.clock().wallMillis());
+  }
+
+  /** Deletes the expired streams that any gateway has written. */
+  public void sweep() throws OnceFsException {
+    expiring.sweep(streams, callers, host.clock().wallMillis());
   }
 
   /** Ends the live responses, which the server would otherwise wait for when it stops. */

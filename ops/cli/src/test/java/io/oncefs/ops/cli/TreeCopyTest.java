@@ -235,12 +235,12 @@ class TreeCopyTest {
     fs.setRetention("/upload/kept", Retention.FOREVER);
     String temporary = "/upload/.put-0000000000000001";
     List<Retention> observed = new ArrayList<>();
+    // The sequence closes this stream when it gets there, after the bytes before it were written.
     InputStream end =
-        new InputStream() {
+        new ByteArrayInputStream(new byte[0]) {
           @Override
-          public int read() throws IOException {
+          public void close() throws IOException {
             observed.add(retentionAt(temporary));
-            return -1;
           }
         };
 

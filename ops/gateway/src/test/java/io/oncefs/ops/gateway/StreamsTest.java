@@ -348,15 +348,14 @@ class StreamsTest {
     fs.delete("/swept/deleted", false);
     fs.setAttribute("/swept/expired", "stream.ttl", "0".getBytes(UTF_8));
 
-    try (Gateway unused = SdkClients.startGateway(CLUSTER.masters(), TlsSettings.PLAINTEXT)) {
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  !fs.exists("/swept/expired")
-                      && fs.list("/.s3/expiring").stream()
-                          .noneMatch(each -> each.name().startsWith(deleted)));
-    }
+    GATEWAYS.add(SdkClients.startGateway(CLUSTER.masters(), TlsSettings.PLAINTEXT));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                !fs.exists("/swept/expired")
+                    && fs.list("/.s3/expiring").stream()
+                        .noneMatch(each -> each.name().startsWith(deleted)));
     assertEquals(List.of("valid"), fs.list("/swept").stream().map(FileInfo::name).toList());
   }
 

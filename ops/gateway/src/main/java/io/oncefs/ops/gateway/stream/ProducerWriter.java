@@ -28,9 +28,7 @@ final class ProducerWriter {
 
   /** A check that runs if the request is the producer's next one, just before it is stored. */
   interface Precondition {
-    /**
-     * @param previous the writer's last sequence, which the request is going to follow
-     */
+    /** Checks a request that is going to follow the writer's last sequence, {@code previous}. */
     void check(long previous) throws IOException;
   }
 

@@ -189,6 +189,11 @@ final class PermissionModel {
 
   /** Returns the path whose retention applies to a file, or an empty string. */
   String retentionSource(Node file) {
+    Node holder = retentionHolder(file);
+    return holder == null ? "" : holder.path();
+  }
+
+  private Node retentionHolder(Node file) {
     List<Node> holders =
         Stream.concat(Stream.of(file), file.above())
             .filter(each -> each.retentionUser != null)
@@ -208,10 +213,10 @@ final class PermissionModel {
       boolean keepsMore =
           imposed > 0 && (holder.retentionBytes == 0 || holder.retentionBytes > imposed);
       if (user.equals(Account.ADMIN) || (couldTrim && (owns(user, file) || !keepsMore))) {
-        return holder.path();
+        return holder;
       }
     }
-    return "";
+    return null;
   }
 
   /** Notes what a user may have looked up, whether or not the operation is permitted. */
@@ -258,6 +263,7 @@ final class PermissionModel {
       case REPLACE, OVERWRITE -> {
         delete(node);
         created = add(path, 1);
+        passOnRetention(node, created);
       }
       case RENAME -> attach(detach(node), other);
       case COPY -> {
@@ -283,6 +289,15 @@ final class PermissionModel {
     }
     attempted(operation);
     return created;
+  }
+
+  private void passOnRetention(Node replaced, Node file) {
+    Node holder = retentionHolder(file.parent);
+    int inherited = holder == null ? 0 : holder.retentionBytes;
+    if (replaced.retentionBytes == 0 || (inherited > 0 && replaced.retentionBytes >= inherited)) {
+      file.retentionUser = replaced.retentionUser;
+      file.retentionBytes = replaced.retentionBytes;
+    }
   }
 
   private Node add(String path, int length) {

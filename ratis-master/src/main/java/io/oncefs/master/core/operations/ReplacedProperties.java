@@ -16,8 +16,8 @@ final class ReplacedProperties {
 
   /**
    * Gives a file the storage policy and the retention that were set on the one that it has
-   * replaced, unless it has its own. A retention is passed on only if it lets the file keep no
-   * less.
+   * replaced, unless it has its own. A retention is passed on only if it keeps no less than that of
+   * the directory.
    *
    * @param file its row at the new path
    */
@@ -36,7 +36,10 @@ final class ReplacedProperties {
     if (retention != null
         && tables.table(NamespaceTables.RETENTION).get(file.id()) == null
         && new MirrorIndex(tables::table).enclosing(file) == null
-        && namespace.properties().keepsAtLeastAsMuch(retention.retention(), file)) {
+        && namespace
+            .properties()
+            .keepsAtLeastAsMuch(
+                retention.retention(), namespace.tree().existing(Namespace.parentOf(file)))) {
       namespace.set(NamespaceTables.RETENTION, file.id(), retention);
       namespace.set(
           NamespaceTables.RETENTION_USERS,

@@ -80,7 +80,7 @@
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
-      <artifactId>apache5-client</artifactId>
+      <artifactId>url-connection-client</artifactId>
       <version>${aws-sdk.version}</version>
       <scope>test</scope>
     </dependency>

@@ -65,6 +65,7 @@ class RestoredOffsetsTest {
                 ClusterId.parse(MetadataRestore.clusterIn(backup)),
                 MasterPorts.raft(cluster.masters()),
                 0,
+                true,
                 new RealHost(new HaltOnFault()))
             .restore(backup, data);
         cluster.startMaster(0);

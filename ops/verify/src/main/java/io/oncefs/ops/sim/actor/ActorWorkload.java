@@ -157,11 +157,11 @@ public abstract class ActorWorkload {
     return bytes.toByteArray();
   }
 
-  /** Creates a file with one append, and leaves its tail open. */
+  /** Appends to a file, which it creates if necessary, and leaves its tail open. */
   protected final FileId write(SimClient client, String path, byte[] content) {
     FileOptions options = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
     FileId file =
-        change(client, id -> new MasterRequest.CreateFile(id, path, options, true, true)).file();
+        change(client, id -> new MasterRequest.CreateFile(id, path, options, true, false)).file();
     AppendSession writer =
         run.await(client.session().appender(file, SimClient.WRITER_SETTINGS), "a writer");
     run.await(

@@ -201,7 +201,9 @@ public class EditWorkload extends ActorWorkload {
       }
     }
     Retention retention = model.retentionOf(file);
-    if (retention != null && file.firstOffset < length) {
+    if (retention != null
+        && !retention.equals(FileSystemModel.FOREVER)
+        && file.firstOffset < length) {
       // Whole extents are dropped, and one that came from another file may exceed this file's chunk
       // size.
       MasterRequest first = new MasterRequest.ListChunks(status.file(), file.firstOffset, 1);

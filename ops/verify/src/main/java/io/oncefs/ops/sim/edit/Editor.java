@@ -113,9 +113,10 @@ final class Editor extends EditActor {
   }
 
   private @Nullable Retention anyRetention() {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
       case 0 -> new Retention(200 + random.nextInt(2_000), 0);
       case 1 -> new Retention(0, 1 + random.nextLong(2 * FileSystemModel.CHUNK_BYTES));
+      case 2 -> FileSystemModel.FOREVER;
       default -> null;
     };
   }

@@ -5,6 +5,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Outcome;
@@ -15,6 +16,7 @@ import io.oncefs.ops.sim.coverage.CoverageCounts;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
@@ -67,6 +69,8 @@ final class FileSystemModel {
 
   /** A chunk size that a quota can reduce. */
   static final long LARGE_CHUNK_BYTES = 8 * CHUNK_BYTES;
+
+  static final Retention FOREVER = new Retention(0, 0);
 
   final NavigableMap<String, ModelFile> byPath = new TreeMap<>();
   final Map<String, Retention> directoryRetention = new HashMap<>();
@@ -203,10 +207,10 @@ final class FileSystemModel {
     Condition condition = put.condition();
     require(bytes != null, put, "was applied twice");
     require(condition == null || meets(put.path(), condition), put, "does not meet its condition");
-    if (put.overwrite() && byPath.containsKey(put.path())) {
-      remove(put.path());
-    }
     ModelFile file = new ModelFile();
+    if (put.overwrite() && byPath.containsKey(put.path())) {
+      replace(put.path(), file);
+    }
     file.bytes = bytes == null ? file.bytes : bytes;
     add(status, file);
   }
@@ -297,7 +301,9 @@ final class FileSystemModel {
         && trim.retention().equals(retentionOf(file))) {
       Retention retention = trim.retention();
       require(
-          retention.maxAgeMillis() > 0 || file.bytes.length - trim.offset() >= retention.maxBytes(),
+          retention.maxAgeMillis() > 0
+              || (retention.maxBytes() > 0
+                  && file.bytes.length - trim.offset() >= retention.maxBytes()),
           trim,
           "leaves too little of",
           file.bytes.length);
@@ -348,11 +354,34 @@ final class FileSystemModel {
     byPath.remove(path);
   }
 
+  /**
+   * Removes the file at a path. From level 9 on, its successor takes over a retention that keeps no
+   * less than the directory's.
+   */
+  private void replace(String path, ModelFile successor) {
+    Retention own = at(path).retention;
+    Retention inherited =
+        directoryRetention.getOrDefault(path.substring(0, path.lastIndexOf('/')), FOREVER);
+    if (own != null
+        && successor.retention == null
+        && isAtLeast(own.maxAgeMillis(), inherited.maxAgeMillis())
+        && isAtLeast(own.maxBytes(), inherited.maxBytes())
+        && cluster.read(Counters::level).includes(FeatureLevel.V9)) {
+      successor.retention = own;
+    }
+    remove(path);
+  }
+
+  /** Compares limits, of which 0 means none. */
+  private static boolean isAtLeast(long limit, long other) {
+    return limit == 0 || (other > 0 && limit >= other);
+  }
+
   private void move(String from, String to) {
     ModelFile moving = changing(from);
     if (!from.equals(to)) {
       if (byPath.containsKey(to)) {
-        remove(to);
+        replace(to, moving);
       }
       byPath.remove(from);
       byPath.put(to, moving);

@@ -12,6 +12,7 @@ import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileProperties.Policy;
+import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TierChange;
@@ -36,7 +37,7 @@ public final class RestoreWorkload extends ActorWorkload {
    */
   private static final String LATE_FILE = "/late";
 
-  /** A file that is written after the backup, so that only the lost masters know its chunk. */
+  /** A file that grows after the backup, so that only the lost masters know its last chunk. */
   private static final String LOST_FILE = "/lost";
 
   /** A tier that is defined after the backup. */
@@ -75,6 +76,7 @@ public final class RestoreWorkload extends ActorWorkload {
   /** Backs up and restores the masters. The cluster must then settle, and be checked again. */
   public void restore(SimClient client) {
     moveFor(client, 4 * SECOND);
+    grow(client);
     lateFile = write(client, LATE_FILE, lateContent);
     int backup = cluster.backUp();
     List<Runnable> rollbacks = others.stream().map(ActorWorkload::onBackup).toList();
@@ -84,7 +86,8 @@ public final class RestoreWorkload extends ActorWorkload {
     boolean replacesOriginal = !canConfirm || random.nextInt(4) == 0;
     TierWorkload lateTier =
         random.nextInt(3) == 0 && tiers != null && !tiers.buckets().isEmpty() ? tiers : null;
-    diverge(client, discards, lateTier);
+    FileStatus lost = discards ? grow(client) : null;
+    diverge(client, lateTier);
 
     cluster.masters.forEach(SimNode::kill);
     run.stepFor(SECOND, "the masters to stop");
@@ -106,17 +109,40 @@ public final class RestoreWorkload extends ActorWorkload {
       hitIf(discards, CoverageProbe.RESTORE_DISCARDED);
     }
     seal(client, LATE_FILE);
+    if (lost != null) {
+      checkRevision(lost, grow(client));
+    }
+  }
+
+  /** Appends to the file whose last append the restore loses, and returns its status. */
+  private FileStatus grow(SimClient client) {
+    cluster.bucket.setFaults(Set.of(), 0);
+    byte[] bytes = new byte[500];
+    random.nextBytes(bytes);
+    write(client, LOST_FILE, bytes);
+    seal(client, LOST_FILE);
+    return run.await(
+            client.session().ask(new MasterRequest.Stat(LOST_FILE), MasterReply.Status.class),
+            "a stat")
+        .status();
+  }
+
+  /**
+   * An offset from before the restore must not pass for one of the bytes that have taken its place.
+   */
+  private void checkRevision(FileStatus lost, FileStatus now) {
+    long length = lost.sealedLength();
+    if (now.sealedLength() != length
+        || now.revisions().at(length).equals(lost.revisions().at(length))) {
+      run.anomaly(now + " cannot be told from " + lost + ", which the restore has lost");
+    }
   }
 
   /** Makes the changes that the restore will undo. */
-  private void diverge(SimClient client, boolean losesFile, @Nullable TierWorkload lateTier) {
+  private void diverge(SimClient client, @Nullable TierWorkload lateTier) {
     cluster.bucket.setFaults(Set.of(), 0);
     if (random.nextBoolean()) {
       change(client, id -> new FileChange.Concat(id, LATE_FILE, List.of(), true));
-    }
-    if (losesFile) {
-      write(client, LOST_FILE, lateContent);
-      change(client, id -> new FileChange.Concat(id, LOST_FILE, List.of(), true));
     }
     if (lateTier != null) {
       cluster.bucket.setCredentials(
@@ -189,5 +215,6 @@ public final class RestoreWorkload extends ActorWorkload {
   @Override
   public void deleteAll(SimClient client) {
     delete(client, LATE_FILE);
+    delete(client, LOST_FILE);
   }
 }

@@ -19,6 +19,7 @@ import io.oncefs.runtime.FaultHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -118,6 +119,7 @@ public final class Simulation implements ActorWorkload.Run {
         applications.finishUpgrade();
       }
       if (anomalies.isEmpty() && mirror != null) {
+        cluster.bucket.setFaults(Set.of(), 0);
         mirror.finish();
       }
       if (anomalies.isEmpty()) {

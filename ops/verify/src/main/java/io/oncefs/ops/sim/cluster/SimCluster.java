@@ -59,7 +59,9 @@ public final class SimCluster {
   /** The replicas that a server has verified on request, and found intact. */
   final Set<ReplicaKey> verified = new HashSet<>();
 
-  private final boolean clocksDiffer;
+  /** Whether each clock runs at its own rate. */
+  public final boolean clocksDiffer;
+
   private final FaultHandler faults;
   private final SimProcess outsider;
   private int stores;

@@ -164,12 +164,18 @@ public final class UpgradeWorkload extends ActorWorkload {
     client.start();
     outdated().forEach(this::upgrade);
     run.await(client.session().pause(15 * SECOND), "heartbeats");
-    CompletableFuture<MasterReply.Noted> raised = raise(client.session());
-    if (cluster.hasLostDisks()) {
-      // A lost store that is not forgotten yet keeps the level down.
-      run.await(raised.handle((done, refused) -> true), "an answer to the raise");
-    } else {
-      run.await(raised, "the feature level to be raised");
+    // A master with a fast clock often takes a chunkserver with a slow one for silent.
+    boolean raised = false;
+    for (int tries = cluster.clocksDiffer ? 30 : 1; !raised && tries > 0; tries--) {
+      raised =
+          run.await(
+              raise(client.session()).handle((done, refused) -> refused == null),
+              "an answer to the raise");
+      run.stepFor(cluster.scheduler.random().nextLong(SECOND), "heartbeats");
+    }
+    // A lost store that is not forgotten yet keeps the level down.
+    if (!raised && !cluster.hasLostDisks()) {
+      run.anomaly("the feature level cannot be raised although every server is upgraded");
     }
   }
 

@@ -5,6 +5,7 @@ import io.oncefs.chunk.store.ReadFailed;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest.FindRecords;
+import io.oncefs.protocol.FirstBatch;
 import io.oncefs.runtime.EventLoop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +55,12 @@ final class RecordLookup implements Runnable {
       readers.store().records(request.chunk(), found.cursor(), to, found);
     }
     unfinished = found.cursor() == to && to < found.end();
+    boolean needsTable = request.withInherited() && found.isFinished() && found.end() > 0;
+    FirstBatch first = needsTable ? readers.store().firstBatch(request.chunk()) : null;
     // When a replica is dropped, its batches disappear before its view does.
-    return found.isFinished() ? found.reply(sealed) : ReadExecutor.notHere(request.chunk());
+    return found.isFinished() && (first != null || !needsTable)
+        ? found.reply(sealed, first)
+        : ReadExecutor.notHere(request.chunk());
   }
 
   private @Nullable RecordPage begin() throws ReadFailed, StoreDamaged {

@@ -4,16 +4,20 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest.FindRecords;
+import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RecordedResult;
+import io.oncefs.protocol.WriterRow;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Collects one page of the recorded results that match a request. */
 public final class RecordPage implements ChunkStore.RecordVisitor {
   private final FindRecords request;
   private final List<RecordedResult> results = new ArrayList<>();
+  private final List<Long> placeholders = new ArrayList<>();
   private final long end;
   private boolean complete = true;
   private long nextLsn;
@@ -44,6 +48,9 @@ public final class RecordPage implements ChunkStore.RecordVisitor {
           return false;
         }
         results.add(resultOf(each));
+        if (each.isPlaceholder()) {
+          placeholders.add(each.sequence());
+        }
       }
     }
     cursor = lsn + 1;
@@ -67,8 +74,21 @@ public final class RecordPage implements ChunkStore.RecordVisitor {
     return !complete || cursor >= end;
   }
 
-  public ChunkReply reply(boolean sealed) {
-    return new ChunkReply.FoundRecords(results, complete, sealed, nextLsn);
+  /**
+   * Returns the page.
+   *
+   * @param first the chunk's batch 0 if the request asks for the inherited sequence; otherwise null
+   */
+  public ChunkReply reply(boolean sealed, @Nullable FirstBatch first) {
+    long inherited =
+        first == null
+            ? 0
+            : first.writers().rows().stream()
+                .filter(each -> each.writer().equals(request.writer()))
+                .mapToLong(WriterRow::lastSequence)
+                .findAny()
+                .orElse(0);
+    return new ChunkReply.FoundRecords(results, complete, sealed, nextLsn, placeholders, inherited);
   }
 
   private boolean matches(IdempotencyRecord record) {

@@ -9,6 +9,7 @@ import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Batches;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.ImageFooter;
 import io.oncefs.protocol.ImageFooter.Page;
@@ -111,19 +112,20 @@ final class ImageReader {
   /** Searches the pages whose ranges include one of the sequence numbers. */
   ChunkReply find(ChunkRequest.FindRecords request) throws IOException {
     RecordPage found = new RecordPage(request, footer.sealedAt().lsn());
+    FirstBatch first = request.withInherited() ? batches(0, 1).first() : null;
     for (Page page :
         footer.pages().subList(Math.max(0, pageOf(request.fromLsn())), footer.pages().size())) {
       if (page.mayHold(request.writer(), request.fromSequence(), request.toSequence())) {
         long lsn = page.before().lsn();
         for (List<IdempotencyRecord> batch : records(page)) {
           if (lsn >= request.fromLsn() && !found.add(lsn, batch)) {
-            return found.reply(true);
+            return found.reply(true, first);
           }
           lsn++;
         }
       }
     }
-    return found.reply(true);
+    return found.reply(true, first);
   }
 
   /**

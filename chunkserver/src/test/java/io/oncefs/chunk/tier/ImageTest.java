@@ -162,7 +162,7 @@ class ImageTest {
               1 + random.nextInt(8));
       RecordPage expected = new RecordPage(find, end.lsn());
       store.records(CHUNK, Math.max(1, find.fromLsn()), end.lsn(), expected);
-      assertEquals(expected.reply(true), reader.find(find));
+      assertEquals(expected.reply(true, null), reader.find(find));
     }
   }
 

@@ -137,11 +137,28 @@ public sealed interface ChunkReply {
    * @param sealed whether the replica is sealed. It then knows all commits, so a missing record is
    *     not in the chunk.
    * @param nextLsn the LSN at which to continue; no further match lies below it
+   * @param placeholders the sequences of those results that are {@linkplain
+   *     IdempotencyRecord#isPlaceholder placeholders}; null if the server does not recognize them
+   * @param inherited the writer's last sequence when the chunk was opened; 0 if it had none, or if
+   *     the server was not asked or does not say
    */
-  record FoundRecords(List<RecordedResult> results, boolean complete, boolean sealed, long nextLsn)
+  record FoundRecords(
+      List<RecordedResult> results,
+      boolean complete,
+      boolean sealed,
+      long nextLsn,
+      @Nullable List<Long> placeholders,
+      long inherited)
       implements ChunkReply {
     public FoundRecords {
       results = List.copyOf(results);
+      placeholders = placeholders == null ? null : List.copyOf(placeholders);
+    }
+
+    /** Creates a page without placeholders. */
+    public FoundRecords(
+        List<RecordedResult> results, boolean complete, boolean sealed, long nextLsn) {
+      this(results, complete, sealed, nextLsn, List.of(), 0);
     }
   }
 

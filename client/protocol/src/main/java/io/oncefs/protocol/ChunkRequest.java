@@ -328,6 +328,8 @@ public sealed interface ChunkRequest {
    *     for other appends.
    * @param fromLsn where to start: 0, or the {@code nextLsn} of the previous page
    * @param max the page size, up to {@link io.oncefs.common.Limits#PAGE_MAX}
+   * @param withInherited whether to report {@link ChunkReply.FoundRecords#inherited}, for which the
+   *     replica must read the chunk's writer table
    */
   @SentBy({CLIENT, MASTER})
   record FindRecords(
@@ -337,8 +339,21 @@ public sealed interface ChunkRequest {
       long fromSequence,
       long toSequence,
       long fromLsn,
-      int max)
+      int max,
+      boolean withInherited)
       implements ChunkRequest {
+    /** Asks only for the results. */
+    public FindRecords(
+        ChunkId chunk,
+        WriterId writer,
+        WriterEpoch latest,
+        long fromSequence,
+        long toSequence,
+        long fromLsn,
+        int max) {
+      this(chunk, writer, latest, fromSequence, toSequence, fromLsn, max, false);
+    }
+
     @Override
     public Lane lane() {
       return Lane.CONTROL;

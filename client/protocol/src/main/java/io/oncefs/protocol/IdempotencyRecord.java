@@ -61,6 +61,15 @@ public record IdempotencyRecord(
         RecordKind.REFUSED, writer, epoch, nonce, sequence, ackedThrough, offset, 0, crc32c);
   }
 
+  /**
+   * Returns whether a mirror has stored this in place of records that its source had trimmed or cut
+   * off, wholly or in part. It stands for its own sequence and all since the writer's previous
+   * record. No client can confirm a record before it is stored, so no other record looks like this.
+   */
+  public boolean isPlaceholder() {
+    return kind == RecordKind.APPEND && ackedThrough >= sequence;
+  }
+
   /** Returns the digest with all fields of this record mixed in. */
   public Digest foldInto(Digest digest) {
     return digest

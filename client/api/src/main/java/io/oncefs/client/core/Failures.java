@@ -52,6 +52,16 @@ public final class Failures {
         sequence);
   }
 
+  /** Fails the lookup of a sequence whose record, if it had one, is lost for another reason. */
+  public static Failure recordGone(long sequence) {
+    return Failure.of(
+        Kind.RECORD_TRIMMED,
+        "nothing was appended: the writer is past sequence "
+            + sequence
+            + ", and the file no longer has its result",
+        sequence);
+  }
+
   public static Failure sequenceReused(long sequence) {
     return Failure.of(
         Kind.SEQUENCE_REUSED,

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -75,5 +76,12 @@ public final class RecordIndex {
   /** Returns the sequence's result from the cached page, or null if the page does not have it. */
   public @Nullable RecordedResult find(long sequence) {
     return page.get(sequence);
+  }
+
+  /**
+   * Returns the lowest sequence of the cached page at or above this one, or {@link #NO_RECORDS}.
+   */
+  public long ceiling(long sequence) {
+    return Objects.requireNonNullElse(page.ceilingKey(sequence), NO_RECORDS);
   }
 }

@@ -115,7 +115,9 @@ final class ActiveFile {
 
   /** Returns whether the copy has reached the latest measurement. */
   private boolean noteProgress(Measurement latest) {
-    if (copy.length() >= copy.endOf(latest.prefix())) {
+    if (copy.lacksWriters() && copy.length() >= copy.endOf(latest.prefix())) {
+      return false;
+    } else if (copy.length() >= copy.endOf(latest.prefix())) {
       currentNanos = latest.beganNanos();
       pending = null;
       return true;

@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -125,7 +126,44 @@ final class FileCopy {
                     () ->
                         length >= endOf(goal) || length - start >= bytesMax
                             ? completedFuture(false)
-                            : copyPiece(goal)));
+                            : copyPiece(goal)))
+        .thenCompose(
+            copied ->
+                lacksWriters()
+                    ? copyWriters(Objects.requireNonNull(layout.openTail()))
+                    : Link.done());
+  }
+
+  /**
+   * Returns whether the copy ends where the source's open tail begins, and has yet to get the
+   * writer table of that tail. Nothing else may still know of the records that were trimmed or cut
+   * off.
+   */
+  boolean lacksWriters() {
+    ChunkInfo tail = layout.openTail();
+    return tail != null
+        && tail.start() == length
+        && (firstOffset > 0 || truncations > 0)
+        && (resume == null || !resume.chunk().equals(tail.description().chunk()));
+  }
+
+  /**
+   * A tail that was only just opened cannot be read yet, so a failure leaves it to the next poll.
+   */
+  private CompletableFuture<Void> copyWriters(ChunkInfo tail) {
+    return chunks
+        .batches(tail, 0, 1)
+        .handle((frame, thrown) -> Optional.ofNullable(thrown == null ? frame.first() : null))
+        .thenCompose(
+            first -> {
+              if (first.isEmpty()) {
+                return link.pause(LAG_PAUSE_NANOS);
+              }
+              ReplayBuilder replay = new ReplayBuilder(length, chunkBytes);
+              replay.addWriters(first.get().writers());
+              Resume next = new Resume(tail.description().chunk(), 1, length);
+              return send(replay).thenRun(() -> resume = next);
+            });
   }
 
   /** Yields false if the next bytes are not released. */

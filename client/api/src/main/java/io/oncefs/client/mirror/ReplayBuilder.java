@@ -74,10 +74,9 @@ final class ReplayBuilder {
     } else if (!record.writer().isNamed()) {
       addBytes(bytes.slice((int) stored, bytes.length() - (int) stored));
     } else {
+      boolean whole = stored == 0 && bytes.length() == record.length();
       add(
-          bytes.length() == record.length()
-              ? record
-              : withBytes(record.writer(), record.sequence(), record.offset(), bytes),
+          whole ? record : placeholder(record.writer(), record.sequence(), record.offset(), bytes),
           bytes);
       end = record.offset() + bytes.length();
     }
@@ -121,7 +120,7 @@ final class ReplayBuilder {
     passed.clear();
     if (unnamedBytes > 0) {
       Slice merged = join(unnamed);
-      addToBatch(withBytes(Replay.UNNAMED, 1, end - unnamedBytes, merged), merged);
+      addToBatch(placeholder(Replay.UNNAMED, 1, end - unnamedBytes, merged), merged);
       unnamed.clear();
       unnamedBytes = 0;
     }
@@ -132,7 +131,8 @@ final class ReplayBuilder {
         kind, writer, NO_EPOCH, 0, sequence, sequence, end - unnamedBytes, 0, 0);
   }
 
-  private static IdempotencyRecord withBytes(
+  /** See {@link IdempotencyRecord#isPlaceholder}. */
+  private static IdempotencyRecord placeholder(
       WriterId writer, long sequence, long offset, Slice bytes) {
     return new IdempotencyRecord(
         RecordKind.APPEND,
@@ -140,7 +140,7 @@ final class ReplayBuilder {
         NO_EPOCH,
         0,
         sequence,
-        0,
+        sequence,
         offset,
         bytes.length(),
         bytes.crc32c());

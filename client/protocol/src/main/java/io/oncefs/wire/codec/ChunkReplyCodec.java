@@ -226,7 +226,12 @@ public final class ChunkReplyCodec {
         FoundRecordsReply.newBuilder()
             .setComplete(found.complete())
             .setSealed(found.sealed())
-            .setNextLsn(found.nextLsn());
+            .setNextLsn(found.nextLsn())
+            .setInherited(found.inherited());
+    List<Long> placeholders = found.placeholders();
+    if (placeholders != null) {
+      message.getPlaceholdersBuilder().addAllSequences(placeholders);
+    }
     found.results().forEach(result -> message.addResults(WriterCodec.write(result)));
     return message.build();
   }
@@ -237,7 +242,16 @@ public final class ChunkReplyCodec {
             0, Limits.PAGE_MAX, "found_records.results", found.getResultsList(), WriterCodec::read),
         found.getComplete(),
         found.getSealed(),
-        FieldChecks.notNegative("found_records.next_lsn", found.getNextLsn()));
+        FieldChecks.notNegative("found_records.next_lsn", found.getNextLsn()),
+        found.hasPlaceholders()
+            ? FieldChecks.list(
+                0,
+                Limits.PAGE_MAX,
+                "found_records.placeholders",
+                found.getPlaceholders().getSequencesList(),
+                sequence -> sequence)
+            : null,
+        FieldChecks.notNegative("found_records.inherited", found.getInherited()));
   }
 
   private static ReplicasReply write(Replicas replicas) {

@@ -368,6 +368,7 @@ public final class ChunkRequestCodec {
         .setToSequence(find.toSequence())
         .setFromLsn(find.fromLsn())
         .setMax(find.max())
+        .setWithInherited(find.withInherited())
         .build();
   }
 
@@ -379,6 +380,7 @@ public final class ChunkRequestCodec {
         FieldChecks.notNegative("find_records.from_sequence", find.getFromSequence()),
         FieldChecks.notNegative("find_records.to_sequence", find.getToSequence()),
         FieldChecks.notNegative("find_records.from_lsn", find.getFromLsn()),
-        FieldChecks.within(1, Limits.PAGE_MAX, "find_records.max", find.getMax()));
+        FieldChecks.within(1, Limits.PAGE_MAX, "find_records.max", find.getMax()),
+        find.getWithInherited());
   }
 }

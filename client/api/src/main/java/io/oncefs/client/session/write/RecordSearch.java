@@ -18,6 +18,7 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply.FoundRecords;
 import io.oncefs.protocol.ChunkRequest.FindRecords;
 import io.oncefs.protocol.FileLayout;
+import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.DescribeChunk;
 import io.oncefs.protocol.MasterRequest.ListChunks;
@@ -42,14 +43,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Truncation and trimming free chunks, and their records with them. If the record could have
  * been in such a chunk, the search fails with {@code TRUNCATED} or {@code RECORD_TRIMMED}. A
- * transaction or concat frees the empty chunks at the end of its target, which hides no bytes.
+ * transaction or concat frees the empty chunks at the end of its target, which can hold records
+ * without bytes. A mirror stores {@linkplain IdempotencyRecord#isPlaceholder placeholders} for the
+ * records that it could not copy. In these two cases the search fails with {@code RECORD_TRIMMED}.
  */
 final class RecordSearch {
+
+  private static final Failure CUT_OFF =
+      Failure.of(Failure.Kind.TRUNCATED, "its chunk was cut off");
   private final ClientContext context;
   private final FileId file;
   private final WriterId writer;
   private final Supplier<WriterEpoch> epoch;
   private final RecordIndex index = new RecordIndex();
+  private final Placeholders placeholders = new Placeholders();
 
   /** The visited chunks before the last one. Each costs a few hundred bytes. */
   private final Map<ChunkId, ChunkInfo> sealed = new HashMap<>();
@@ -71,6 +78,14 @@ final class RecordSearch {
 
   /** Why the current search cannot tell that its record is absent; null if it can. */
   private @Nullable Failure gap;
+
+  /** The lowest sequence that the current search has seen at or above its own. */
+  private long following;
+
+  /** The newest chunk before that record whose predecessor was freed; null if there is none. */
+  private @Nullable ChunkInfo afterFreed;
+
+  private OwnExtents extents = new OwnExtents();
 
   /**
    * @param epoch supplies the writer's current epoch, which may rise
@@ -137,7 +152,7 @@ final class RecordSearch {
       }
       RecordedResult cached = index.find(search.sequence());
       running = true;
-      gap = null;
+      beginWalk();
       if (cached != null) {
         complete(search, cached);
       } else if (last != null) {
@@ -152,6 +167,18 @@ final class RecordSearch {
     if (!running) {
       failedRequests.clear();
     }
+  }
+
+  private void beginWalk() {
+    extents = new OwnExtents();
+    sawRecord(RecordIndex.NO_RECORDS);
+  }
+
+  /** Notes a record at or after the wanted one, which therefore was in no later chunk. */
+  private void sawRecord(long sequence) {
+    following = sequence;
+    gap = null;
+    afterFreed = null;
   }
 
   /** Sends a request, which takes its deadline as an argument. */
@@ -203,7 +230,7 @@ final class RecordSearch {
         Optional.empty(),
         request,
         found -> {
-          gap = null;
+          beginWalk();
           last = found.orElse(null);
           lastReadNanos = readNanos;
           if (last == null) {
@@ -254,7 +281,7 @@ final class RecordSearch {
     Long lowest = lowestInChunk;
     while (lowest != null && lowest > search.sequence()) {
       if (lowest != RecordIndex.NO_RECORDS) {
-        gap = null;
+        sawRecord(lowest);
       }
       Predecessor before = chunk.description().predecessor();
       if (before == null) {
@@ -283,6 +310,7 @@ final class RecordSearch {
         1,
         0,
         1,
+        false,
         answered -> {
           List<RecordedResult> results = found(answered).results();
           long first = results.isEmpty() ? RecordIndex.NO_RECORDS : results.get(0).sequence();
@@ -296,7 +324,8 @@ final class RecordSearch {
   private void searchChunk(Search search, ChunkInfo chunk) {
     ChunkId id = chunk.description().chunk();
     long sequence = search.sequence();
-    if (gap == null && index.covers(id, sequence)) {
+    if (index.covers(id, sequence)) {
+      sawRecord(index.ceiling(sequence));
       complete(search, index.find(sequence));
       return;
     }
@@ -306,9 +335,12 @@ final class RecordSearch {
         sequence,
         index.nextLsn(id, sequence),
         Limits.PAGE_MAX,
+        false,
         answered -> {
           FoundRecords found = found(answered);
-          gap = found.results().isEmpty() ? gap : null;
+          if (!found.results().isEmpty()) {
+            sawRecord(found.results().get(0).sequence());
+          }
           index.putPage(id, sequence, found.results(), found.nextLsn());
           complete(search, index.find(sequence));
         });
@@ -331,7 +363,8 @@ final class RecordSearch {
           } else if (chunk.value() < search.firstChunk()) {
             complete(search, null);
           } else {
-            crossGap(search, chunk, successor.start(), successor.start());
+            afterFreed = afterFreed == null ? successor : afterFreed;
+            crossGap(search, chunk, successor.start());
           }
         });
   }
@@ -341,38 +374,37 @@ final class RecordSearch {
    * whether a chunk with bytes can have been freed in between.
    *
    * @param gapEnd where the successor of the freed chunk starts
-   * @param offset the extents from here on have been looked at
    */
-  private void crossGap(Search search, ChunkId freed, long gapEnd, long offset) {
-    ListChunks request = new ListChunks(file, Math.max(0, offset - 1), 1, true);
-    ask(
-        search,
-        Optional.empty(),
-        deadline -> context.masters().ask(request, MasterReply.Chunks.class, deadline),
-        answer -> {
-          FileLayout layout = answer.layoutOrPlain();
-          ChunkInfo before =
-              answer.chunks().stream()
-                  .filter(each -> each.start() < offset)
-                  .findFirst()
-                  .orElse(null);
-          if (before != null
-              && !(before.wasAppendedTo(file)
-                  && before.description().chunk().compareTo(freed) < 0)) {
-            crossGap(search, freed, gapEnd, before.start());
-            return;
-          }
-          if (before == null && layout.firstOffset() > 0) {
-            gap = Failures.recordTrimmed(search.sequence());
-          } else if (mayBeCutWithin(layout, before == null ? 0 : before.end(), gapEnd)) {
-            gap = Failure.of(Failure.Kind.TRUNCATED, "its chunk was cut off");
-          }
-          if (before == null) {
-            complete(search, null);
-          } else {
-            visit(search, before);
-          }
-        });
+  private void crossGap(Search search, ChunkId freed, long gapEnd) {
+    long offset = extents.unlistedBelow(freed, gapEnd);
+    if (offset != OwnExtents.LISTED) {
+      ListChunks request = new ListChunks(file, Math.max(0, offset - 1), 1, true);
+      ask(
+          search,
+          Optional.empty(),
+          deadline -> context.masters().ask(request, MasterReply.Chunks.class, deadline),
+          answer -> {
+            extents.add(file, offset, answer);
+            crossGap(search, freed, gapEnd);
+          });
+      return;
+    }
+    FileLayout layout = extents.layout();
+    ChunkInfo before = extents.before(freed);
+    // A concat of the file's own clone can bring a chunk back after a deeper cut.
+    boolean neverCut = before != null && before.extent() == null;
+    if (before != null && mayBeCutWithin(layout, before.end(), gapEnd)) {
+      gap = CUT_OFF;
+    } else if (!neverCut && layout.firstOffset() > 0) {
+      gap = Failures.recordTrimmed(search.sequence());
+    } else if (!neverCut && mayBeCutWithin(layout, 0, gapEnd)) {
+      gap = CUT_OFF;
+    }
+    if (before == null) {
+      complete(search, null);
+    } else {
+      visit(search, before);
+    }
   }
 
   /** Returns whether a truncation can have left a length from {@code from} to {@code to}. */
@@ -402,6 +434,7 @@ final class RecordSearch {
       long fromSequence,
       long fromLsn,
       int max,
+      boolean withInherited,
       Consumer<OpenChunkResult<FoundRecords>> then) {
     WriterEpoch latest = epoch.get();
     FindRecords request =
@@ -412,18 +445,20 @@ final class RecordSearch {
             fromSequence,
             Long.MAX_VALUE,
             fromLsn,
-            max);
+            max,
+            withInherited);
     ask(
         search,
         Optional.of(request.chunk()),
         deadline -> ChunkRecordLookup.find(context, chunk, request, deadline),
         answered -> {
           cacheChunk(answered.chunk());
+          placeholders.add(found(answered));
           if (latest.equals(epoch.get())) {
             then.accept(answered);
           } else {
             // The reply may omit what was appended since the epoch was raised.
-            ask(search, answered.chunk(), fromSequence, fromLsn, max, then);
+            ask(search, answered.chunk(), fromSequence, fromLsn, max, withInherited, then);
           }
         });
   }
@@ -439,14 +474,39 @@ final class RecordSearch {
   private void complete(Search search, @Nullable RecordedResult result) {
     if (result == null && lastReadNanos <= search.sinceNanos()) {
       refresh(search);
-      return;
-    }
-    if (result == null && gap != null) {
+    } else if (result == null
+        ? placeholders.mayBe(following)
+        : placeholders.is(result.sequence())) {
+      fail(search, Failures.recordGone(search.sequence()));
+    } else if (result == null && gap != null) {
       fail(search, gap);
-      return;
+    } else if (result == null && afterFreed != null) {
+      checkEmptyChunks(search, afterFreed);
+    } else {
+      search.answer().complete(Optional.ofNullable(result));
+      finishSearch();
     }
-    search.answer().complete(Optional.ofNullable(result));
-    finishSearch();
+  }
+
+  /**
+   * The chunks before the freed ones end below the sequence. If the writer had reached it when
+   * their successor was opened, then one of them had a record without bytes.
+   */
+  private void checkEmptyChunks(Search search, ChunkInfo successor) {
+    afterFreed = null;
+    ask(
+        search,
+        successor,
+        1,
+        0,
+        1,
+        true,
+        answered -> {
+          if (found(answered).inherited() >= search.sequence()) {
+            gap = Failures.recordGone(search.sequence());
+          }
+          complete(search, null);
+        });
   }
 
   private void fail(Search search, Failure failure) {

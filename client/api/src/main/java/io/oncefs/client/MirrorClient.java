@@ -2,9 +2,12 @@ package io.oncefs.client;
 
 import io.oncefs.client.mirror.MirrorSettings;
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorStatus;
 import io.oncefs.protocol.MirrorStep;
 import io.oncefs.runtime.Host;
 import java.time.Instant;
@@ -57,9 +60,35 @@ final class MirrorClient {
 
   void promote(String path, boolean force) throws OnceFsException {
     String checked = TextChecks.path(path);
+    boolean running =
+        ExceptionMapper.await(
+                session.ask(new MasterRequest.ListMirrors(checked), MasterReply.Mirrors.class))
+            .mirrors()
+            .stream()
+            .anyMatch(each -> each.phase() != MirrorStatus.Phase.PROMOTED);
     ExceptionMapper.await(
         session.change(
             id -> new MirrorChange(id, checked, 0, List.of(new MirrorStep.Promote(force))),
             MasterReply.Status.class));
+    if (running) {
+      exemptFromRetentionAbove(checked);
+    }
+  }
+
+  /** From feature level 9 on, the promotion has done this in its own log entry. */
+  private void exemptFromRetentionAbove(String path) throws OnceFsException {
+    FileProperties properties =
+        ExceptionMapper.await(
+                session.ask(new MasterRequest.GetProperties(path), MasterReply.Properties.class))
+            .properties();
+    FileProperties.Retention applied = properties.retention();
+    if (applied != null
+        && !applied.equals(FileProperties.Retention.FOREVER)
+        && !properties.retentionPath().equals(path)) {
+      ExceptionMapper.await(
+          session.change(
+              id -> new FileChange.SetRetention(id, path, FileProperties.Retention.FOREVER),
+              MasterReply.Status.class));
+    }
   }
 }

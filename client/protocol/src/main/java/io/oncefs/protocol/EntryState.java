@@ -27,6 +27,11 @@ public record EntryState(
     attributes = List.copyOf(attributes);
   }
 
+  /** Returns this state with an administrator's exemption from retention. */
+  public EntryState exempt() {
+    return new EntryState(options, permission, attributes, Retention.FOREVER, null);
+  }
+
   /** Returns its approximate encoded size. Stored totals of feeds depend on this formula. */
   public long bytes() {
     long bytes = FIXED_BYTES + permission.owner().length() + permission.group().length();

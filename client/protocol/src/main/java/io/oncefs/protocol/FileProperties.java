@@ -111,7 +111,10 @@ public record FileProperties(
    * @param maxAgeMillis chunks that were sealed longer ago are dropped
    * @param maxBytes chunks are dropped as long as this many bytes remain
    */
-  public record Retention(long maxAgeMillis, long maxBytes) {}
+  public record Retention(long maxAgeMillis, long maxBytes) {
+    /** Exempts a path from the retention of the directories above it. */
+    public static final Retention FOREVER = new Retention(0, 0);
+  }
 
   /** Limits the {@link Usage} of a directory tree. */
   public record Quota(long names, long bytes) {

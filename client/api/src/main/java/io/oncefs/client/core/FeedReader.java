@@ -104,6 +104,11 @@ public final class FeedReader {
     return deliveries;
   }
 
+  /** Lists the whole tree once more. */
+  public void listAgain() {
+    listLater(FeedListing.WATCHED);
+  }
+
   private void listLater(long directory) {
     unlisted.remove(directory);
     unlisted.put(directory, "");

@@ -7,6 +7,7 @@ import io.oncefs.client.core.FeedCursor;
 import io.oncefs.client.core.FeedReader;
 import io.oncefs.client.core.FeedReader.Delivery;
 import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FeedPosition;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -30,6 +31,7 @@ final class MirrorSession {
   private final MirrorSettings settings;
   private final long holder;
   private final ActiveFiles active;
+  private final SourceSnapshots snapshots;
   private boolean stagingCleared;
   private final Runnable onProgress;
 
@@ -47,6 +49,7 @@ final class MirrorSession {
     this.settings = link.settings;
     this.holder = holder;
     this.active = new ActiveFiles(link);
+    this.snapshots = new SourceSnapshots(link);
   }
 
   /**
@@ -100,8 +103,7 @@ final class MirrorSession {
   }
 
   private CompletableFuture<Void> refuseLoop() {
-    if (!isWithin(settings.source(), settings.target())
-        && !isWithin(settings.target(), settings.source())) {
+    if (!settings.arePathsNested()) {
       return Link.done();
     }
     MasterRequest identify = new MasterRequest.Identify();
@@ -144,10 +146,6 @@ final class MirrorSession {
                     : Link.done());
   }
 
-  private static boolean isWithin(String path, String directory) {
-    return directory.equals("/") || (path + "/").startsWith(directory + "/");
-  }
-
   /** A process that cannot read the source must leave the lease to one that can. */
   private CompletableFuture<FeedPosition> checkSource(MirrorStatus known) {
     FeedPosition position = known.progress().position();
@@ -180,7 +178,8 @@ final class MirrorSession {
                         paused -> link.apply(List.of(new MirrorStep.Heartbeat(active.lagMillis()))))
                     .thenApply(sent -> true)),
         (status.phase() == MirrorStatus.Phase.COPYING ? copyNames() : Link.done())
-            .thenCompose(copied -> active.load())
+            .thenCompose(copied -> snapshots.refresh())
+            .thenCompose(listed -> active.load())
             .thenCompose(loaded -> link.repeat(() -> round(feed).thenApply(done -> true))));
   }
 
@@ -217,7 +216,7 @@ final class MirrorSession {
               CompletableFuture<Void> changes =
                   events.isEmpty() && !feed.cursor().equals(before)
                       ? link.apply(List.of(NamespaceReplay.progress(feed.cursor())))
-                      : apply(events);
+                      : prepareForArrivals(events).thenCompose(prepared -> apply(events));
               return changes.thenRun(
                   () -> {
                     applied = feed.copy();
@@ -230,8 +229,16 @@ final class MirrorSession {
         .thenCompose(
             polled -> {
               onProgress.run();
-              return feed.isCaughtUp() ? onCaughtUp(began) : Link.done();
+              return feed.isCaughtUp() ? onCaughtUp(feed, began) : Link.done();
             });
+  }
+
+  private CompletableFuture<?> prepareForArrivals(List<Delivery> events) {
+    boolean directory =
+        events.stream()
+            .map(Delivery::event)
+            .anyMatch(each -> each.kind() == FeedEvent.Kind.MOVE_IN && each.subject().directory());
+    return directory ? snapshots.refresh() : Link.done();
   }
 
   private CompletableFuture<Void> apply(List<Delivery> events) {
@@ -241,7 +248,7 @@ final class MirrorSession {
     int count = NamespaceReplay.groupSize(events);
     CompletableFuture<Void> applied;
     if (count > 0) {
-      applied = new NamespaceReplay(link, active).apply(events.subList(0, count));
+      applied = new NamespaceReplay(link, active, snapshots).apply(events.subList(0, count));
     } else {
       CommitGroup group = new CommitGroup(events);
       count = group.events();
@@ -254,12 +261,20 @@ final class MirrorSession {
     return applied.thenCompose(done -> apply(rest));
   }
 
-  private CompletableFuture<Void> onCaughtUp(long nanos) {
+  private CompletableFuture<Void> onCaughtUp(FeedReader feed, long nanos) {
     active.onCaughtUp(nanos);
     if (stagingCleared) {
       return Link.done();
     }
     stagingCleared = true;
-    return link.apply(List.of(new MirrorStep.ClearStaging())).thenCompose(cleared -> active.load());
+    return link.apply(List.of(new MirrorStep.ClearStaging()))
+        .thenCompose(cleared -> active.load())
+        .thenCompose(loaded -> snapshots.isAnyCopyExposed())
+        .thenAccept(
+            exposed -> {
+              if (exposed) {
+                feed.listAgain();
+              }
+            });
   }
 }

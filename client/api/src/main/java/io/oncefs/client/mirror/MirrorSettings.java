@@ -1,6 +1,7 @@
 package io.oncefs.client.mirror;
 
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of one mirror process.
@@ -24,5 +25,28 @@ public record MirrorSettings(
   /** Creates the settings of production. */
   public MirrorSettings(String source, String target, long bytesPerSecond, boolean failback) {
     this(source, target, bytesPerSecond, failback, 200, TimeUnit.MINUTES.toNanos(10));
+  }
+
+  /** Returns where the copy of a source path is, or null if the path is outside the tree. */
+  @Nullable String targetPathOf(String path) {
+    if (!isWithin(path, source)) {
+      return null;
+    }
+    String below = relative(path);
+    return target.equals("/") && !below.isEmpty() ? below : target + below;
+  }
+
+  /** Returns what follows the source's directory in a path within it. */
+  String relative(String path) {
+    return path.equals(source) ? "" : path.substring(source.equals("/") ? 0 : source.length());
+  }
+
+  /** Returns whether one of the two directories lies within the other, by their paths. */
+  boolean arePathsNested() {
+    return isWithin(source, target) || isWithin(target, source);
+  }
+
+  private static boolean isWithin(String path, String directory) {
+    return directory.equals("/") || (path + "/").startsWith(directory + "/");
   }
 }

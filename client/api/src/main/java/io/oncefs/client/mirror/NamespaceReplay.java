@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class NamespaceReplay {
   private final Link link;
   private final ActiveFiles active;
+  private final SourceSnapshots snapshots;
 
-  NamespaceReplay(Link link, ActiveFiles active) {
+  NamespaceReplay(Link link, ActiveFiles active, SourceSnapshots snapshots) {
+    this.snapshots = snapshots;
     this.link = link;
     this.active = active;
   }
@@ -128,7 +130,7 @@ final class NamespaceReplay {
 
   private @Nullable MirrorStep stepFor(FeedEvent event) {
     FileId source = event.subject().file();
-    String path = relative(event.path());
+    String path = link.settings.relative(event.path());
     EntryState state = detailOf(event).state();
     if (isRemoval(event)) {
       return event.subject().directory()
@@ -138,16 +140,13 @@ final class NamespaceReplay {
       return null;
     } else if (event.subject().directory()) {
       return new MirrorStep.PlaceDirectory(
-          path, event.from().isEmpty() ? "" : relative(event.from()), state);
+          path,
+          event.from().isEmpty() ? "" : link.settings.relative(event.from()),
+          snapshots.stateOfCopy(source, state));
     }
     ActiveFile file = active.get(source);
     return file != null && file.isGone()
         ? new MirrorStep.RemoveFile(source)
         : new MirrorStep.PlaceFile(source, path, state);
-  }
-
-  private String relative(String path) {
-    String root = link.settings.source();
-    return path.equals(root) ? "" : path.substring(root.equals("/") ? 0 : root.length());
   }
 }

@@ -18,12 +18,15 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.EntryState;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
@@ -240,7 +243,36 @@ final class MirroredTree {
       String parent = walk.path().prefix(depth);
       run(new MasterRequest.MakeDirectory(request, parent, false));
       namespace.set(NamespaceTables.PERMISSIONS, existing(parent).id(), PRIVATE);
+      if (isAtLevel9() && !parent.equals(staging)) {
+        // Its source may be exempt, and a forced promotion may come before its state.
+        run(new FileChange.SetRetention(request, parent, Retention.FOREVER));
+      }
     }
+  }
+
+  /**
+   * Exempts the tree from a retention above it, which is the target's own and so never applied to
+   * the source.
+   */
+  void exemptFromRetentionAbove() throws StepRefused {
+    if (!isAtLevel9()) {
+      return;
+    }
+    List<FileRow> lineage = namespace.tree().lineage(existing(root));
+    for (int above = 0; above < lineage.size(); above++) {
+      FileId directory = lineage.get(above).id();
+      RetentionRow row = tables.table(NamespaceTables.RETENTION).get(directory);
+      if (above > 0 && row != null && !row.retention().equals(Retention.FOREVER)) {
+        run(new FileChange.SetRetention(request, root, Retention.FOREVER));
+        return;
+      } else if (namespace.properties().hasAdministratorsRetention(directory)) {
+        return;
+      }
+    }
+  }
+
+  private boolean isAtLevel9() {
+    return context.counters().supports(FeatureLevel.V9);
   }
 
   private void setState(String path, EntryState wanted) throws StepRefused {

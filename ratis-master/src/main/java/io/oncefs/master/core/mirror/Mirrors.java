@@ -251,7 +251,9 @@ public final class Mirrors {
     if (blocked != null) {
       return blocked;
     }
-    new MirroredTree(context, change, row, now).apply(new MirrorStep.ClearStaging());
+    MirroredTree tree = new MirroredTree(context, change, row, now);
+    tree.apply(new MirrorStep.ClearStaging());
+    tree.exemptFromRetentionAbove();
     store(change, row.with(Phase.PROMOTED).with(row.health().with("")));
     counters.add(Counter.MIRRORS, -1);
     return status(change);

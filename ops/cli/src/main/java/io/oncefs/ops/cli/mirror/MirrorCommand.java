@@ -6,11 +6,14 @@ import io.oncefs.client.MirrorOptions;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsBuilder;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.Retention;
+import io.oncefs.client.RetentionInfo;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -18,6 +21,7 @@ import io.oncefs.runtime.real.RealHost;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -176,7 +180,27 @@ public final class MirrorCommand {
                   + each.currentAsOf());
         }
       }
+      noteExemption(fs, path, options);
     }
     return 0;
+  }
+
+  /** Says so if the promoted tree is exempt from a retention above it. */
+  private static void noteExemption(OnceFs fs, String path, OutputOptions options)
+      throws OnceFsException {
+    String parent = path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    if (fs.retention(path).equals(Optional.of(new RetentionInfo(Retention.FOREVER, path)))) {
+      fs.retention(parent)
+          .filter(above -> !above.retention().equals(Retention.FOREVER))
+          .ifPresent(
+              above ->
+                  options.say(
+                      "the retention of "
+                          + above.path()
+                          + " does not apply to "
+                          + path
+                          + "; to apply it: oncefs retention clear "
+                          + ShellQuote.of(path)));
+    }
   }
 }

@@ -20,7 +20,13 @@ public final class Mirror implements AutoCloseable {
 
   Mirror(MirrorSettings settings, Host host, ClusterSession source, ClusterSession target) {
     this.process =
-        new MirrorProcess(settings, host, source, target, message -> LOG.info("{}", message));
+        new MirrorProcess(
+            settings,
+            host,
+            source,
+            target,
+            message -> LOG.info("{}", message),
+            message -> LOG.warn("{}", message));
     this.ended = process.start();
     source.failAtEnd(ended);
     target.failAtEnd(ended);

@@ -45,15 +45,21 @@ final class MirrorClient {
         .stream()
         .map(
             each ->
+                each.silentMillis() == MirrorStatus.UNKNOWN
+                    ? each.at(host.clock().wallMillis())
+                    : each)
+        .map(
+            each ->
                 new MirrorInfo(
                     each.path(),
                     each.source(),
-                    MirrorInfo.State.valueOf(each.phase().name()),
+                    MirrorInfo.State.valueOf(each.activity().name()),
                     Instant.ofEpochMilli(each.heartbeatMillis()),
                     Instant.ofEpochMilli(each.currentMillis()),
                     each.skippedBytes(),
                     each.skippedEntries(),
-                    each.problem()))
+                    each.problem(),
+                    each.isComplete()))
         .sorted(Comparator.comparing(MirrorInfo::path))
         .toList();
   }

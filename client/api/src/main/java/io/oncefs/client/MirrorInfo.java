@@ -15,6 +15,8 @@ import java.time.Instant;
  * @param skippedEntries how often an entry was left out, because its path is too long or reserved
  *     on the target
  * @param problem why it cannot continue; empty if no problem was reported
+ * @param complete whether its first copy, and that of everything that was moved into the tree, is
+ *     complete, so that it can be promoted without force
  */
 public record MirrorInfo(
     String path,
@@ -24,16 +26,44 @@ public record MirrorInfo(
     Instant currentAsOf,
     long skippedBytes,
     long skippedEntries,
-    String problem) {
-  /** The states of a mirror, in their order. */
+    String problem,
+    boolean complete) {
+
+  /** Creates the state of a mirror that is complete unless it is copying. */
+  public MirrorInfo(
+      String path,
+      String source,
+      State state,
+      Instant lastHeartbeat,
+      Instant currentAsOf,
+      long skippedBytes,
+      long skippedEntries,
+      String problem) {
+    this(
+        path,
+        source,
+        state,
+        lastHeartbeat,
+        currentAsOf,
+        skippedBytes,
+        skippedEntries,
+        problem,
+        state != State.COPYING);
+  }
+
+  /** The states of a mirror. */
   public enum State {
-    /** The first copy is incomplete. */
+    /** The first copy is incomplete, or that of something that was moved into the tree. */
     COPYING,
-    /** The first copy is complete, so the mirror can be promoted. */
+    /** The copy is complete, and a process keeps it current. */
     FOLLOWING,
     /** A promotion has begun, and completes when it is repeated. */
     PROMOTING,
     /** The tree is writable, and no longer follows its source. */
-    PROMOTED
+    PROMOTED,
+    /** Its process has reported a {@link MirrorInfo#problem}, and may have ended because of it. */
+    FAILING,
+    /** No process has reported for 30 seconds. */
+    STOPPED
   }
 }

@@ -115,7 +115,9 @@ final class SampleMirrorMessages {
                     27,
                     28,
                     31,
-                    "problem"))),
+                    "problem"),
+                new MirrorStatus(
+                    "/b", "/a", MirrorStatus.Phase.COPYING, PROGRESS, 1, 2, 3, 4, "", 0))),
         new MasterReply.Copies(List.of(new MirrorCopy(FILE, copy, 29, 30, true))),
         new MasterReply.Commits(NAMES, "job"));
   }

@@ -15,13 +15,14 @@ import java.util.Objects;
 final class MirrorQueries {
   private MirrorQueries() {}
 
-  static MasterReply mirrors(RowSource rows, MasterRequest.ListMirrors request) {
+  static MasterReply mirrors(RowSource rows, MasterRequest.ListMirrors request, long wallMillis) {
     MirrorIndex index = new MirrorIndex(rows);
     if (request.path().isEmpty()) {
       return new MasterReply.Mirrors(
           index.all().stream()
               .sorted(Comparator.comparing(MirrorStatus::phase))
               .limit(Limits.PAGE_MAX)
+              .map(each -> each.at(wallMillis))
               .toList());
     }
     String problem = FilePath.problemWith(request.path());
@@ -30,7 +31,9 @@ final class MirrorQueries {
     }
     MirrorIndex.Enclosing mirror = index.at(request.path());
     return new MasterReply.Mirrors(
-        mirror == null ? List.of() : List.of(MirrorIndex.status(request.path(), mirror.row())));
+        mirror == null
+            ? List.of()
+            : List.of(MirrorIndex.status(request.path(), mirror.row()).at(wallMillis)));
   }
 
   static MasterReply copies(RowSource rows, MasterRequest.ListCopies request) {

@@ -12,6 +12,7 @@ import java.util.List;
  * @param failing how many have reported a problem
  * @param lagMillis the greatest lag, which grows while no process runs. During a first copy, only
  *     the time since the last heartbeat counts.
+ * @param all the status of each
  */
 public record MirrorSummary(
     long count,
@@ -19,13 +20,15 @@ public record MirrorSummary(
     long failing,
     long lagMillis,
     long skippedBytes,
-    long skippedEntries) {
+    long skippedEntries,
+    List<MirrorStatus> all) {
   static MirrorSummary of(RowSource rows, long wallMillis) {
     MirrorIndex index = new MirrorIndex(rows);
     List<MirrorStatus> all =
         index.hasMirrors()
             ? index.all().stream()
                 .filter(each -> each.phase() != MirrorStatus.Phase.PROMOTED)
+                .map(each -> each.at(wallMillis))
                 .toList()
             : List.of();
     return new MirrorSummary(
@@ -42,7 +45,8 @@ public record MirrorSummary(
             .max()
             .orElse(0),
         all.stream().mapToLong(MirrorStatus::skippedBytes).sum(),
-        all.stream().mapToLong(MirrorStatus::skippedEntries).sum());
+        all.stream().mapToLong(MirrorStatus::skippedEntries).sum(),
+        all);
   }
 
   private static boolean isCopying(MirrorStatus mirror) {

@@ -57,7 +57,7 @@ final class ReadHandler implements AutoCloseable {
     this.log = log;
     this.views = views;
     this.replies = replies;
-    this.queries = new TableQueries(settings.maintenance().trashMillis());
+    this.queries = new TableQueries(settings.maintenance().trashMillis(), host.clock());
     this.readers = new LoopGroup(host, "master-reads-" + settings.node(), READERS);
     this.feedPolls = new FeedPolls(readers.all().get(0), host.clock(), views);
     this.inlinePolicy = new InlineReadPolicy(host.clock());

@@ -42,6 +42,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.TrashMark;
 import io.oncefs.protocol.security.BearerToken;
 import io.oncefs.protocol.security.User;
+import io.oncefs.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,12 +53,14 @@ import org.jspecify.annotations.Nullable;
 /** Answers read requests from the tables. Thread-safe. */
 final class TableQueries {
   private final long trashMillis;
+  private final Clock clock;
   private final ListingCache listings = new ListingCache();
 
   /**
    * @param trashMillis how long the trash keeps a deletion
    */
-  TableQueries(long trashMillis) {
+  TableQueries(long trashMillis, Clock clock) {
+    this.clock = clock;
     this.trashMillis = trashMillis;
   }
 
@@ -108,7 +111,7 @@ final class TableQueries {
     } else if (query instanceof MasterRequest.ListFeeds) {
       return new FeedIndex(rows).list();
     } else if (query instanceof MasterRequest.ListMirrors list) {
-      return MirrorQueries.mirrors(rows, list);
+      return MirrorQueries.mirrors(rows, list, clock.wallMillis());
     } else if (query instanceof MasterRequest.ListCopies list) {
       return atPath(rows, list.path(), row -> MirrorQueries.copies(rows, list));
     } else if (query instanceof MasterRequest.ListCommits list) {

@@ -27,6 +27,7 @@ public final class MirrorProcess implements AutoCloseable {
   private final ClusterSession source;
   private final ClusterSession target;
   private final Consumer<String> log;
+  private final Consumer<String> warn;
   private final EventLoop loop;
   private final Backoff backoff;
   private final long holder;
@@ -36,18 +37,21 @@ public final class MirrorProcess implements AutoCloseable {
 
   /**
    * @param log receives a line whenever the state changes, on the mirror's loop
+   * @param warn receives the lines about failures instead
    */
   public MirrorProcess(
       MirrorSettings settings,
       Host host,
       ClusterSession source,
       ClusterSession target,
-      Consumer<String> log) {
+      Consumer<String> log,
+      Consumer<String> warn) {
     this.settings = settings;
     this.host = host;
     this.source = source;
     this.target = target;
     this.log = log;
+    this.warn = warn;
     this.loop = host.newLoop("oncefs-mirror");
     this.backoff = new Backoff(RETRY_NANOS_MIN, RETRY_NANOS_MAX, host.entropy().nextLong());
     this.holder = host.entropy().nextLong();
@@ -87,7 +91,7 @@ public final class MirrorProcess implements AutoCloseable {
 
   private void onProgress() {
     backoff.reset();
-    say("mirroring " + settings.source() + " to " + settings.target());
+    say(log, "mirroring " + settings.source() + " to " + settings.target());
   }
 
   private void whenFailed(CompletableFuture<?> work, Consumer<Failure> handler) {
@@ -105,7 +109,7 @@ public final class MirrorProcess implements AutoCloseable {
     if (failure.kind() == Failure.Kind.FINISHED && !retry) {
       ended.complete(null);
     } else if (failure.kind() == Failure.Kind.PRECONDITION_FAILED) {
-      say("waiting: " + failure.message());
+      say(log, "waiting: " + failure.message());
       loop.after(backoff.nextNanos(), this::attach);
     } else {
       Failure explained = explain(failure);
@@ -121,7 +125,7 @@ public final class MirrorProcess implements AutoCloseable {
                     }
                   });
       if (retry && failure.kind() != Failure.Kind.FINISHED) {
-        say("retrying: " + explained.message());
+        say(warn, "retrying: " + explained.message());
       }
     }
   }
@@ -139,10 +143,10 @@ public final class MirrorProcess implements AutoCloseable {
                 + " events; mirror into a new directory");
   }
 
-  private void say(String message) {
+  private void say(Consumer<String> to, String message) {
     if (!message.equals(lastMessage)) {
       lastMessage = message;
-      log.accept(message);
+      to.accept(message);
     }
   }
 

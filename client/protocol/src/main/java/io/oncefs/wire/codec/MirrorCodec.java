@@ -74,16 +74,20 @@ final class MirrorCodec {
   static MirrorsReply write(MasterReply.Mirrors reply) {
     MirrorsReply.Builder to = MirrorsReply.newBuilder();
     for (MirrorStatus each : reply.mirrors()) {
-      to.addMirrorsBuilder()
-          .setPath(each.path())
-          .setSource(each.source())
-          .setPhase(PHASE.write(each.phase()))
-          .setProgress(MirrorStepCodec.writeProgress(each.progress()))
-          .setHeartbeatMillis(each.heartbeatMillis())
-          .setCurrentMillis(each.currentMillis())
-          .setSkippedBytes(each.skippedBytes())
-          .setSkippedEntries(each.skippedEntries())
-          .setProblem(each.problem());
+      MirrorStatusProto.Builder status =
+          to.addMirrorsBuilder()
+              .setPath(each.path())
+              .setSource(each.source())
+              .setPhase(PHASE.write(each.phase()))
+              .setProgress(MirrorStepCodec.writeProgress(each.progress()))
+              .setHeartbeatMillis(each.heartbeatMillis())
+              .setCurrentMillis(each.currentMillis())
+              .setSkippedBytes(each.skippedBytes())
+              .setSkippedEntries(each.skippedEntries())
+              .setProblem(each.problem());
+      if (each.silentMillis() != MirrorStatus.UNKNOWN) {
+        status.setSilentMillis(each.silentMillis());
+      }
     }
     return to.build();
   }
@@ -104,7 +108,8 @@ final class MirrorCodec {
         from.getCurrentMillis(),
         from.getSkippedBytes(),
         from.getSkippedEntries(),
-        from.getProblem());
+        from.getProblem(),
+        from.hasSilentMillis() ? from.getSilentMillis() : MirrorStatus.UNKNOWN);
   }
 
   static CopiesReply write(MasterReply.Copies reply) {

@@ -23,6 +23,7 @@ import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorStatus;
 import io.oncefs.protocol.ServerInfo;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.FaultHandler;
@@ -173,6 +174,11 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   @Override
   public TransactionSummary transactions() {
     return server.status().transactions();
+  }
+
+  @Override
+  public List<MirrorStatus> mirrors() {
+    return server.status().mirrors().all();
   }
 
   @Override

@@ -124,6 +124,7 @@ public final class MirrorCommand {
             "silentMs",
             "skippedBytes",
             "skippedEntries",
+            "complete",
             "problem");
     try (OnceFs fs = cluster.connect()) {
       for (MirrorInfo each : fs.mirrors()) {
@@ -136,6 +137,7 @@ public final class MirrorCommand {
             ended ? null : millisSince(each.lastHeartbeat()),
             each.skippedBytes(),
             each.skippedEntries(),
+            each.complete(),
             each.problem());
       }
     }

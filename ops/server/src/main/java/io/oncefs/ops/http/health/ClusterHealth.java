@@ -35,6 +35,7 @@ public record ClusterHealth(
       problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), capacity, fixes));
       problems.addAll(TransactionProblems.of(master.transactions()));
       problems.addAll(TierProblems.of(master.tiers()));
+      problems.addAll(MirrorProblems.of(master.mirrors()));
     } else {
       problems.add(ChunkProblems.notLeading(RaftStatus.leader(log, master)));
     }

@@ -10,6 +10,7 @@ import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorStatus;
 import io.oncefs.protocol.ServerInfo;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,6 +35,9 @@ public interface MasterView extends NodeView {
   FeatureLevel featureLevel();
 
   TransactionSummary transactions();
+
+  /** Returns the mirrors into this cluster that are not promoted. */
+  List<MirrorStatus> mirrors();
 
   /** Returns the tiers if this master leads, and otherwise none. */
   MasterReply.Tiers tiers();

@@ -20,6 +20,7 @@ import io.oncefs.ops.http.view.ReadinessCheck;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MirrorStatus;
 import io.oncefs.protocol.ServerInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -313,6 +314,11 @@ final class SampleMaster implements MasterView {
   @Override
   public TransactionSummary transactions() {
     return TransactionSummary.NONE;
+  }
+
+  @Override
+  public List<MirrorStatus> mirrors() {
+    return List.of();
   }
 
   @Override

@@ -62,6 +62,7 @@ final class SimMirror {
                   host,
                   atSource.session(),
                   atTarget.session(),
+                  message -> lastMessage = message,
                   message -> lastMessage = message)
               .start()
               .whenComplete(

@@ -1,0 +1,70 @@
+package io.oncefs.ops.http.health;
+
+import io.oncefs.common.ShellWord;
+import io.oncefs.protocol.MirrorStatus;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the mirrors into this cluster that do not keep their copies current. */
+final class MirrorProblems {
+
+  /** The limit of the alert {@code OnceFSMirrorBehind}. */
+  private static final long BEHIND_MILLIS = 300_000;
+
+  private MirrorProblems() {}
+
+  static List<Problem> of(List<MirrorStatus> mirrors) {
+    return mirrors.stream().map(MirrorProblems::of).filter(Objects::nonNull).toList();
+  }
+
+  private static @Nullable Problem of(MirrorStatus mirror) {
+    return switch (mirror.activity()) {
+      case FAILING ->
+          problem(
+              "MIRROR_FAILING",
+              mirror,
+              "cannot continue: " + mirror.problem(),
+              "remove the cause, and start its process again if that has ended; see oncefs mirror"
+                  + " status");
+      case STOPPED ->
+          problem(
+              "MIRROR_STOPPED",
+              mirror,
+              "has had no process for " + mirror.silentMillis() / 1_000 + " s",
+              "start its process again; or, to end the mirror: " + promote(mirror));
+      case PROMOTING ->
+          mirror.silentMillis() < MirrorStatus.STOPPED_AFTER_MILLIS
+              ? null
+              : problem(
+                  "MIRROR_PROMOTING",
+                  mirror,
+                  "is still read-only, because its promotion was interrupted",
+                  promote(mirror));
+      case COPYING, FOLLOWING -> behind(mirror);
+      case PROMOTED -> null;
+    };
+  }
+
+  /** A first copy may take any time. */
+  private static @Nullable Problem behind(MirrorStatus mirror) {
+    long lagMillis = mirror.heartbeatMillis() + mirror.silentMillis() - mirror.currentMillis();
+    return mirror.phase() == MirrorStatus.Phase.COPYING || lagMillis <= BEHIND_MILLIS
+        ? null
+        : problem(
+            "MIRROR_BEHIND",
+            mirror,
+            "is " + lagMillis / 1_000 + " s behind its source",
+            "give its process more bandwidth, or wait until it has caught up; see oncefs mirror"
+                + " status");
+  }
+
+  private static String promote(MirrorStatus mirror) {
+    return "oncefs mirror promote " + ShellWord.of(mirror.path());
+  }
+
+  private static Problem problem(String code, MirrorStatus mirror, String what, String fix) {
+    return new Problem(
+        code, 1, Problem.DEGRADED, "the mirror into " + mirror.path() + " " + what, fix);
+  }
+}

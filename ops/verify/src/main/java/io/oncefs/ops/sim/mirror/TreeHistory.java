@@ -8,12 +8,14 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.FileExtent;
 import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.protocol.Batch;
+import io.oncefs.protocol.EntryState;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.IdempotencyRecord;
 import java.io.ByteArrayOutputStream;
@@ -155,7 +157,7 @@ final class TreeHistory {
         (path, row) ->
             described.put(
                 path,
-                EventRecorder.stateOf(rows, row)
+                stateOfCopy(rows, row)
                     + (row.directory()
                         ? ""
                         : " from "
@@ -168,5 +170,10 @@ final class TreeHistory {
                                 ? ""
                                 : ", finished"))));
     return described;
+  }
+
+  private static EntryState stateOfCopy(RowSource rows, FileRow row) {
+    EntryState state = EventRecorder.stateOf(rows, row);
+    return rows.rows(NamespaceTables.SNAPSHOTS).get(row.id()) == null ? state : state.exempt();
   }
 }

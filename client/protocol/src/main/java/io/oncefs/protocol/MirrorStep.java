@@ -46,7 +46,11 @@ public sealed interface MirrorStep {
   /** Records why the mirror cannot continue, until its next heartbeat. */
   record Report(String problem) implements MirrorStep {}
 
-  /** Records that the source's events before this position are applied. */
+  /**
+   * Records that the source's events before this position are applied.
+   *
+   * @param listing whether something that was in the tree at this position is not copied completely
+   */
   record Progress(FeedPosition position, boolean listing) implements MirrorStep {}
 
   /**
@@ -79,15 +83,23 @@ public sealed interface MirrorStep {
   record Settle(FileId source, long lastChunk, boolean finished, long modifiedMillis)
       implements MirrorStep {}
 
-  /** Moves a copy to its path, and sets its properties. */
-  record PlaceFile(FileId source, String path, EntryState state) implements MirrorStep {}
+  /**
+   * Moves a copy to its path, and sets its properties.
+   *
+   * @param incomplete whether it may lack parts of transactions. Unless it was readable before, it
+   *     then stays unreadable until a {@link Progress} ends the listing, from feature level 9 on.
+   */
+  record PlaceFile(FileId source, String path, EntryState state, boolean incomplete)
+      implements MirrorStep {}
 
   /**
    * Creates or moves a directory, and sets its properties.
    *
    * @param from its previous path; empty if it was not renamed
+   * @param incomplete whether it may lack entries, with the same effect as for a file
    */
-  record PlaceDirectory(String path, String from, EntryState state) implements MirrorStep {}
+  record PlaceDirectory(String path, String from, EntryState state, boolean incomplete)
+      implements MirrorStep {}
 
   /** Moves a copy to the trash. */
   record RemoveFile(FileId source) implements MirrorStep {}

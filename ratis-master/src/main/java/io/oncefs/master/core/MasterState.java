@@ -10,6 +10,7 @@ import io.oncefs.master.core.chunks.Seals;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.feed.Feeds;
+import io.oncefs.master.core.mirror.IncompleteCopies;
 import io.oncefs.master.core.mirror.Mirrors;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.operations.NamespaceOperations;
@@ -186,6 +187,11 @@ public final class MasterState {
       Stamp now = new Stamp(nowMillis, clusterTimeMillis);
       if (command.change() instanceof MirrorChange mirror) {
         return mirrors.apply(mirror, now);
+      }
+      Result incomplete =
+          new IncompleteCopies(namespace.tables()::table).refusalToCopy(command.change());
+      if (incomplete != null) {
+        return incomplete;
       }
       return command.change() instanceof TransactionChange step
           ? transactions.apply(step, command.user(), now)

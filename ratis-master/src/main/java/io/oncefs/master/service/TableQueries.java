@@ -9,6 +9,7 @@ import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.feed.FeedQuery;
+import io.oncefs.master.core.mirror.IncompleteCopies;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
@@ -168,6 +169,7 @@ final class TableQueries {
     }
     PathWalk walk = new FileTree(rows).walk(new FilePath(path));
     Result.Refused incomplete = new SnapshotProgress(rows).refusalToRead(walk.deepest(), path);
+    incomplete = incomplete != null ? incomplete : new IncompleteCopies(rows).refusalToLookUp(walk);
     if (incomplete != null) {
       return ReplyFactory.failed(incomplete);
     }
@@ -214,6 +216,10 @@ final class TableQueries {
       RowSource rows, FileRow directory, MasterRequest.ListDirectory request) {
     if (!directory.directory()) {
       return new Failed(Code.NOT_A_DIRECTORY, request.path() + " is a file, not a directory");
+    }
+    Result.Refused incomplete = new IncompleteCopies(rows).refusalToRead(directory, request.path());
+    if (incomplete != null) {
+      return ReplyFactory.failed(incomplete);
     }
     int max = page(request.max());
     List<FileRow> children =

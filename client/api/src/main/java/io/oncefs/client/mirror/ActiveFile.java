@@ -30,6 +30,10 @@ final class ActiveFile {
   private @Nullable Measurement pending;
 
   private long grewNanos;
+
+  /** The copy is whole once it is current as of this time. */
+  private long wholeNanos = UNKNOWN;
+
   private long dueNanos;
   private boolean gone;
   private MirrorStep.@Nullable Settle settle;
@@ -51,6 +55,17 @@ final class ActiveFile {
 
   long dueNanos() {
     return dueNanos;
+  }
+
+  /** Notes that the source may have parts of transactions for which no event will come. */
+  void requireWhole() {
+    wholeNanos = link.now();
+    dueNanos = wholeNanos;
+  }
+
+  /** Returns whether the copy has everything that the source had at {@link #requireWhole}. */
+  boolean isWhole() {
+    return currentNanos >= wholeNanos;
   }
 
   /** Returns whether the source has left the trash, so that it can never be read again. */

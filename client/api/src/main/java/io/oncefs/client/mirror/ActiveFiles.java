@@ -11,14 +11,14 @@ import io.oncefs.protocol.MirrorCopy;
 import io.oncefs.protocol.MirrorStep;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +32,9 @@ final class ActiveFiles {
   private final Link link;
   private final SourceChunks chunks;
   private final Map<FileId, ActiveFile> bySource = new LinkedHashMap<>();
+
+  /** The files that may not be {@linkplain ActiveFile#isWhole whole} yet. */
+  private final Set<FileId> arriving = new HashSet<>();
 
   /** The target has everything that the source had at this time. */
   private long currentNanos = ActiveFile.UNKNOWN;
@@ -52,6 +55,21 @@ final class ActiveFiles {
 
   void forget(FileId source) {
     bySource.remove(source);
+  }
+
+  /** See {@link ActiveFile#requireWhole}. */
+  void requireWhole(ActiveFile file) {
+    file.requireWhole();
+    arriving.add(file.copy.source);
+  }
+
+  void requireAllWhole() {
+    bySource.values().forEach(this::requireWhole);
+  }
+
+  boolean areWhole() {
+    arriving.removeIf(each -> !bySource.containsKey(each) || bySource.get(each).isWhole());
+    return arriving.isEmpty();
   }
 
   /** Reads the active copies from the target, and ends those that were removed with a directory. */
@@ -79,11 +97,8 @@ final class ActiveFiles {
   CompletableFuture<Void> activate(Collection<MirrorStep.Activate> steps) {
     List<MirrorStep.Activate> needed =
         steps.stream().filter(each -> !bySource.containsKey(each.source())).toList();
-    Stream<List<MirrorStep.Activate>> pages =
-        IntStream.iterate(0, at -> at < needed.size(), at -> at + Limits.PAGE_MAX)
-            .mapToObj(at -> needed.subList(at, Math.min(needed.size(), at + Limits.PAGE_MAX)));
     return link.inOrder(
-        pages.iterator(),
+        Link.pages(needed, Limits.PAGE_MAX),
         page ->
             link.apply(page)
                 .thenCompose(

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,6 +211,13 @@ final class Link {
     }
     var unused = CompletableFuture.allOf(workers).thenRun(() -> result.complete(null));
     return result;
+  }
+
+  /** Splits a list into consecutive pages. */
+  static <T> Iterator<List<T>> pages(List<T> all, int size) {
+    return IntStream.iterate(0, at -> at < all.size(), at -> at + size)
+        .mapToObj(at -> all.subList(at, Math.min(all.size(), at + size)))
+        .iterator();
   }
 
   static CompletableFuture<Void> done() {

@@ -32,6 +32,8 @@ final class MirrorSession {
   private final long holder;
   private final ActiveFiles active;
   private final SourceSnapshots snapshots;
+  private final TransactionNames names;
+  private final Completeness completeness;
   private boolean stagingCleared;
   private final Runnable onProgress;
 
@@ -50,6 +52,8 @@ final class MirrorSession {
     this.holder = holder;
     this.active = new ActiveFiles(link);
     this.snapshots = new SourceSnapshots(link);
+    this.names = new TransactionNames(link);
+    this.completeness = new Completeness(active, names);
   }
 
   /**
@@ -165,11 +169,8 @@ final class MirrorSession {
 
   /** Follows the source. The future never succeeds. */
   CompletableFuture<?> follow(MirrorStatus status) {
-    FeedCursor cursor = new FeedCursor(status.progress().position(), status.progress().listing());
-    FeedReader feed =
-        applied != null && applied.cursor().equals(cursor)
-            ? applied.copy()
-            : new FeedReader(settings.source(), cursor, settings.pageSize(), true);
+    FeedReader feed = readerAt(status.progress());
+    completeness.resumeAt(status.progress());
     return CompletableFuture.anyOf(
         link.repeat(
             () ->
@@ -177,37 +178,39 @@ final class MirrorSession {
                     .thenCompose(
                         paused -> link.apply(List.of(new MirrorStep.Heartbeat(active.lagMillis()))))
                     .thenApply(sent -> true)),
-        (status.phase() == MirrorStatus.Phase.COPYING ? copyNames() : Link.done())
-            .thenCompose(copied -> snapshots.refresh())
-            .thenCompose(listed -> active.load())
-            .thenCompose(loaded -> link.repeat(() -> round(feed).thenApply(done -> true))));
+        load(status).thenCompose(loaded -> link.repeat(() -> round(feed).thenApply(done -> true))));
   }
 
-  /**
-   * These sequences may be ahead of the feed, but the first copy ends only after it has caught up
-   * with them.
-   */
-  private CompletableFuture<Void> copyNames() {
-    String[] after = {""};
-    return link.repeat(
-        () ->
-            link.askSource(
-                    new MasterRequest.ListCommits(settings.source(), after[0]),
-                    MasterReply.Commits.class)
-                .thenCompose(
-                    page -> {
-                      after[0] = page.next();
-                      return link.apply(List.of(new MirrorStep.SetNames(page.commits())))
-                          .thenApply(applied -> !page.next().isEmpty());
-                    }));
+  /** The previous session may have finished its listing while the copy was still incomplete. */
+  private FeedReader readerAt(MirrorStep.Progress recorded) {
+    FeedCursor cursor = new FeedCursor(recorded.position(), recorded.listing());
+    return applied != null
+            && applied.cursor().position().equals(cursor.position())
+            && (cursor.listing() || !applied.cursor().listing())
+        ? applied.copy()
+        : new FeedReader(settings.source(), cursor, settings.pageSize(), true);
+  }
+
+  /** The target does not record what an incomplete copy lacks, so that may be anything. */
+  private CompletableFuture<Void> load(MirrorStatus status) {
+    return (status.phase() == MirrorStatus.Phase.COPYING
+            ? names.copyAll()
+            : status.isComplete() ? Link.done() : names.findArrived())
+        .thenCompose(copied -> snapshots.refresh())
+        .thenCompose(listed -> active.load())
+        .thenRun(
+            () -> {
+              if (status.progress().listing()) {
+                active.requireAllWhole();
+              }
+            });
   }
 
   /** Applies one page of the feed, and then polls the files that are due. */
   private CompletableFuture<Void> round(FeedReader feed) {
     long began = link.now();
-    long waitMillis =
-        Math.max(
-            0, TimeUnit.NANOSECONDS.toMillis(active.dueNanos(began + HEARTBEAT_NANOS) - began));
+    long dueNanos = names.areMissing() ? began : active.dueNanos(began + HEARTBEAT_NANOS);
+    long waitMillis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(dueNanos - began));
     FeedCursor before = feed.cursor();
     return link.askSource(feed.request(waitMillis), MasterReply.FeedPage.class)
         .thenCompose(
@@ -215,30 +218,47 @@ final class MirrorSession {
               List<Delivery> events = feed.accept(page);
               CompletableFuture<Void> changes =
                   events.isEmpty() && !feed.cursor().equals(before)
-                      ? link.apply(List.of(NamespaceReplay.progress(feed.cursor())))
+                      ? recordProgress(feed)
                       : prepareForArrivals(events).thenCompose(prepared -> apply(events));
-              return changes.thenRun(
-                  () -> {
+              return changes.thenCompose(
+                  changed -> {
                     applied = feed.copy();
-                    if (!page.more()) {
-                      active.onFeedApplied(began);
+                    if (page.more()) {
+                      return Link.done();
                     }
+                    active.onFeedApplied(began);
+                    return names.onFeedApplied(began);
                   });
             })
         .thenCompose(done -> active.pollDue())
         .thenCompose(
-            polled -> {
+            polled -> completeness.hasChanged(feed.cursor()) ? recordProgress(feed) : Link.done())
+        .thenCompose(
+            recorded -> {
               onProgress.run();
-              return feed.isCaughtUp() ? onCaughtUp(feed, began) : Link.done();
+              return feed.isCaughtUp() && !names.areMissing()
+                  ? onCaughtUp(feed, began)
+                  : Link.done();
             });
   }
 
+  private CompletableFuture<Void> recordProgress(FeedReader feed) {
+    return link.apply(List.of(completeness.progress(feed.cursor())));
+  }
+
+  /** Looks up what the events do not say about entries from outside the tree. */
   private CompletableFuture<?> prepareForArrivals(List<Delivery> events) {
-    boolean directory =
+    List<FeedEvent> arrivals =
         events.stream()
             .map(Delivery::event)
-            .anyMatch(each -> each.kind() == FeedEvent.Kind.MOVE_IN && each.subject().directory());
-    return directory ? snapshots.refresh() : Link.done();
+            .filter(each -> each.kind() == FeedEvent.Kind.MOVE_IN)
+            .toList();
+    return (arrivals.isEmpty() ? Link.done() : names.findArrived())
+        .thenCompose(
+            found ->
+                arrivals.stream().anyMatch(each -> each.subject().directory())
+                    ? snapshots.refresh()
+                    : completedFuture(List.<String>of()));
   }
 
   private CompletableFuture<Void> apply(List<Delivery> events) {
@@ -248,13 +268,15 @@ final class MirrorSession {
     int count = NamespaceReplay.groupSize(events);
     CompletableFuture<Void> applied;
     if (count > 0) {
-      applied = new NamespaceReplay(link, active, snapshots).apply(events.subList(0, count));
+      applied =
+          new NamespaceReplay(link, active, snapshots, completeness)
+              .apply(events.subList(0, count));
     } else {
       CommitGroup group = new CommitGroup(events);
       count = group.events();
       applied =
           new CommitReplay(
-                  link, active, group, NamespaceReplay.progress(events.get(count - 1).cursor()))
+                  link, active, group, completeness.progress(events.get(count - 1).cursor()))
               .run();
     }
     List<Delivery> rest = events.subList(count, events.size());
@@ -263,7 +285,7 @@ final class MirrorSession {
 
   private CompletableFuture<Void> onCaughtUp(FeedReader feed, long nanos) {
     active.onCaughtUp(nanos);
-    if (stagingCleared) {
+    if (stagingCleared || !completeness.isComplete()) {
       return Link.done();
     }
     stagingCleared = true;

@@ -1,6 +1,5 @@
 package io.oncefs.client.mirror;
 
-import io.oncefs.client.core.FeedCursor;
 import io.oncefs.client.core.FeedReader.Delivery;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.EntryState;
@@ -26,8 +25,11 @@ final class NamespaceReplay {
   private final Link link;
   private final ActiveFiles active;
   private final SourceSnapshots snapshots;
+  private final Completeness completeness;
 
-  NamespaceReplay(Link link, ActiveFiles active, SourceSnapshots snapshots) {
+  NamespaceReplay(
+      Link link, ActiveFiles active, SourceSnapshots snapshots, Completeness completeness) {
+    this.completeness = completeness;
     this.snapshots = snapshots;
     this.link = link;
     this.active = active;
@@ -64,10 +66,6 @@ final class NamespaceReplay {
     return Objects.requireNonNull(event.detail());
   }
 
-  static MirrorStep.Progress progress(FeedCursor cursor) {
-    return new MirrorStep.Progress(cursor.position(), cursor.listing());
-  }
-
   CompletableFuture<Void> apply(List<Delivery> group) {
     List<FeedEvent> ofFiles =
         group.stream()
@@ -87,10 +85,29 @@ final class NamespaceReplay {
         .thenCompose(
             activated -> {
               ofFiles.forEach(this::release);
+              boolean listing =
+                  !completeness.isComplete()
+                      || group.stream().anyMatch(each -> each.cursor().listing());
+              ofFiles.forEach(each -> requireWholeIfArriving(each, listing));
               List<ActiveFile> files = active.among(activations.keySet());
               return link.inParallel(files, each -> each.poll(Long.MAX_VALUE))
                   .thenCompose(polled -> changeNames(group, files));
             });
+  }
+
+  /**
+   * An event does not say which small transactions a file had in its open tail when it arrived.
+   * During a listing, any event with a state may be the first about its file.
+   */
+  private void requireWholeIfArriving(FeedEvent event, boolean listing) {
+    ActiveFile file = active.get(event.subject().file());
+    boolean arrives =
+        event.kind() == Kind.MOVE_IN
+            || event.kind() == Kind.EXISTING
+            || (listing && event.kind() != Kind.CREATE && detailOf(event).state() != null);
+    if (file != null && arrives) {
+      active.requireWhole(file);
+    }
   }
 
   /** The commits within the sealed bytes of a file come before this event, so they are applied. */
@@ -118,7 +135,7 @@ final class NamespaceReplay {
       if (step != null) {
         steps.add(step);
       }
-      steps.add(progress(each.cursor()));
+      steps.add(completeness.progress(each.cursor()));
     }
     return link.apply(steps)
         .thenCompose(
@@ -132,6 +149,7 @@ final class NamespaceReplay {
     FileId source = event.subject().file();
     String path = link.settings.relative(event.path());
     EntryState state = detailOf(event).state();
+    boolean moves = event.kind() == Kind.MOVE_IN || event.kind() == Kind.RENAME;
     if (isRemoval(event)) {
       return event.subject().directory()
           ? new MirrorStep.RemoveDirectory(path)
@@ -142,11 +160,12 @@ final class NamespaceReplay {
       return new MirrorStep.PlaceDirectory(
           path,
           event.from().isEmpty() ? "" : link.settings.relative(event.from()),
-          snapshots.stateOfCopy(source, state));
+          snapshots.stateOfCopy(source, state),
+          moves);
     }
     ActiveFile file = active.get(source);
     return file != null && file.isGone()
         ? new MirrorStep.RemoveFile(source)
-        : new MirrorStep.PlaceFile(source, path, state);
+        : new MirrorStep.PlaceFile(source, path, state, moves && file != null && !file.isWhole());
   }
 }

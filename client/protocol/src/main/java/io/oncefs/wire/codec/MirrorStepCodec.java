@@ -78,12 +78,14 @@ public final class MirrorStepCodec {
       to.setSource(place.source().value())
           .getPlaceFileBuilder()
           .setPath(place.path())
-          .setState(EventDetailCodec.write(place.state()));
+          .setState(EventDetailCodec.write(place.state()))
+          .setIncomplete(place.incomplete());
     } else if (step instanceof MirrorStep.PlaceDirectory place) {
       to.getPlaceDirectoryBuilder()
           .setPath(place.path())
           .setFrom(place.from())
-          .setState(EventDetailCodec.write(place.state()));
+          .setState(EventDetailCodec.write(place.state()))
+          .setIncomplete(place.incomplete());
     } else if (step instanceof MirrorStep.RemoveFile remove) {
       to.setSource(remove.source().value()).setRemoveFile(true);
     } else if (step instanceof MirrorStep.RemoveDirectory remove) {
@@ -137,12 +139,14 @@ public final class MirrorStepCodec {
           new MirrorStep.PlaceFile(
               source(from),
               FieldChecks.path(from.getPlaceFile().getPath()),
-              EventDetailCodec.read(from.getPlaceFile().getState()));
+              EventDetailCodec.read(from.getPlaceFile().getState()),
+              from.getPlaceFile().getIncomplete());
       case PLACE_DIRECTORY ->
           new MirrorStep.PlaceDirectory(
               FieldChecks.path(from.getPlaceDirectory().getPath()),
               FieldChecks.path(from.getPlaceDirectory().getFrom()),
-              EventDetailCodec.read(from.getPlaceDirectory().getState()));
+              EventDetailCodec.read(from.getPlaceDirectory().getState()),
+              from.getPlaceDirectory().getIncomplete());
       case REMOVE_FILE -> new MirrorStep.RemoveFile(source(from));
       case REMOVE_DIRECTORY ->
           new MirrorStep.RemoveDirectory(FieldChecks.path(from.getRemoveDirectory()));

@@ -206,10 +206,15 @@ final class MirroredTree {
         remove(from);
         return;
       }
+      boolean hidden =
+          step.incomplete() && (from.startsWith(staging + "/") || isIncomplete(existing(from)));
       setState(from, step.state());
       if (!from.equals(to)) {
         makeParents(to);
         run(new MasterRequest.Rename(request, from, to, true));
+      }
+      if (hidden) {
+        markIncomplete(to);
       }
     }
   }
@@ -228,12 +233,28 @@ final class MirroredTree {
       }
       return;
     }
+    boolean hidden =
+        step.incomplete() && (moving == null ? find(to) == null : isIncomplete(moving));
     makeParents(to);
     run(
         moving != null
             ? new MasterRequest.Rename(request, from, to, false)
             : new MasterRequest.MakeDirectory(request, to, true));
     setState(to, step.state());
+    if (hidden) {
+      markIncomplete(to);
+    }
+  }
+
+  private boolean isIncomplete(FileRow row) {
+    return new IncompleteCopies(tables::table).covers(row);
+  }
+
+  private void markIncomplete(String path) {
+    FileRow row = existing(path);
+    if (isAtLevel9() && !isIncomplete(row)) {
+      IncompleteCopies.mark(tables, mirror, row.id());
+    }
   }
 
   /** An event may name an entry in a directory that the listing has yet to reach. */

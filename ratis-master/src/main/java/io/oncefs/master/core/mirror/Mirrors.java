@@ -112,6 +112,10 @@ public final class Mirrors {
       store(change, row.with(health.with(report.problem())));
     } else if (step instanceof MirrorStep.Heartbeat heartbeat) {
       boolean known = heartbeat.lagMillis() >= 0;
+      if (!row.progress().listing()) {
+        // The commit of a transaction can end a listing too.
+        IncompleteCopies.clear(namespace.tables(), row.id());
+      }
 
       store(
           change,
@@ -119,6 +123,9 @@ public final class Mirrors {
               .with(new Lease(row.lease().holder(), change.session(), row.lease().failback(), now))
               .with(known ? health.currentAt(now.wallMillis() - heartbeat.lagMillis()) : health));
     } else if (step instanceof MirrorStep.Progress progress) {
+      if (row.progress().listing() && !progress.listing()) {
+        IncompleteCopies.clear(namespace.tables(), row.id());
+      }
       store(change, row.with(progress).with(health.with("")));
     } else if (step instanceof MirrorStep.SetNames set) {
       checkNames(row, set.names());
@@ -236,7 +243,7 @@ public final class Mirrors {
           Code.PRECONDITION_FAILED,
           (row.phase() == Phase.COPYING
                   ? "the first copy into "
-                  : "the copy of a directory that was moved into ")
+                  : "the copy of something that was moved into ")
               + change.path()
               + " is incomplete, so files and parts of transactions are missing; --force promotes"
               + " it anyway");
@@ -254,6 +261,7 @@ public final class Mirrors {
     MirroredTree tree = new MirroredTree(context, change, row, now);
     tree.apply(new MirrorStep.ClearStaging());
     tree.exemptFromRetentionAbove();
+    IncompleteCopies.clear(namespace.tables(), row.id());
     store(change, row.with(Phase.PROMOTED).with(row.health().with("")));
     counters.add(Counter.MIRRORS, -1);
     return status(change);

@@ -1,6 +1,7 @@
 package io.oncefs.protocol;
 
 import io.oncefs.common.FileId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +38,28 @@ public record FeedEvent(
    * @param truncations how often the file had been truncated after the event
    * @param commit null except for a {@code COMMIT} of a named transaction
    * @param state null unless the event gives the entry a path or changes its properties
+   * @param mirrored the names that a mirror into the feed's cluster has recorded; empty except for
+   *     an {@code OPEN} of the feed's directory
    */
-  public record Detail(long truncations, @Nullable NamedCommit commit, @Nullable EntryState state) {
+  public record Detail(
+      long truncations,
+      @Nullable NamedCommit commit,
+      @Nullable EntryState state,
+      List<NamedCommit> mirrored) {
+    public Detail {
+      mirrored = List.copyOf(mirrored);
+    }
+
+    /** Creates details without mirrored names. */
+    public Detail(long truncations, @Nullable NamedCommit commit, @Nullable EntryState state) {
+      this(truncations, commit, state, List.of());
+    }
+
     /** Returns its approximate encoded size. Stored totals of feeds depend on this formula. */
     public long bytes() {
-      return (commit == null ? 0 : commit.name().length()) + (state == null ? 0 : state.bytes());
+      return (commit == null ? 0 : commit.bytes())
+          + (state == null ? 0 : state.bytes())
+          + mirrored.stream().mapToLong(NamedCommit::bytes).sum();
     }
   }
 
@@ -61,7 +79,10 @@ public record FeedEvent(
     COMMIT,
     PROPERTIES,
     PERMISSIONS,
-    /** A new tail was opened. Only a reader of details gets this event. */
+    /**
+     * A new tail was opened or, for a directory, a mirror has recorded transaction names. Only a
+     * reader of details gets this event.
+     */
     OPEN
   }
 
@@ -69,7 +90,7 @@ public record FeedEvent(
    * The part of an event that is the same for all readers.
    *
    * @param millis the wall-clock time of the change
-   * @param transaction 0 except for {@code COMMIT}
+   * @param transaction 0 except for {@code COMMIT}, and for the names that come with one
    */
   public record Subject(
       FileId file,

@@ -35,7 +35,8 @@ final class SampleMirrorMessages {
   private static final MirrorStep.Progress PROGRESS = new MirrorStep.Progress(POSITION, true);
   private static final FileId FILE = new FileId(7);
   private static final FileOptions OPTIONS = new FileOptions(3, 2, 1 << 20);
-  private static final List<NamedCommit> NAMES = List.of(new NamedCommit("job", 8));
+  private static final List<NamedCommit> NAMES =
+      List.of(new NamedCommit("job", 8, List.of(5L, 7L)));
   private static final EntryState STATE =
       new EntryState(
           OPTIONS,
@@ -97,7 +98,7 @@ final class SampleMirrorMessages {
             "",
             new FeedEvent.Subject(FILE, false, false, 0, 0, 20, 0),
             false,
-            new FeedEvent.Detail(21, NAMES.get(0), STATE));
+            new FeedEvent.Detail(21, NAMES.get(0), STATE, NAMES));
     FileStatus copy = new FileStatus("", new FileId(22), false, 23, true, 1, 24, 25, OPTIONS);
     return List.of(
         new MasterReply.FeedPage(

@@ -8,6 +8,7 @@ import io.oncefs.protocol.NamedCommit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Consecutive transactions of the source that become one transaction of the target. */
 final class CommitGroup {
@@ -45,6 +46,12 @@ final class CommitGroup {
 
   private boolean fits(List<FeedEvent> parts) {
     long added = 0;
+    List<NamedCommit> addedNames = parts.stream().flatMap(CommitGroup::namesOf).distinct().toList();
+    if (names.size() + addedNames.size() > Limits.PAGE_MAX
+        || addedNames.stream()
+            .anyMatch(each -> !each.aborted().isEmpty() && names.containsKey(each.name()))) {
+      return false;
+    }
     for (FeedEvent each : parts) {
       Range range = rangeOf(each);
       Range earlier = ranges.get(each.subject().file());
@@ -59,17 +66,21 @@ final class CommitGroup {
         && events + parts.size() <= Limits.TRANSACTION_PARTS_MAX;
   }
 
-  private void add(FeedEvent part) {
-    ranges.merge(
-        part.subject().file(),
-        rangeOf(part),
-        (earlier, later) -> new Range(earlier.before(), later.after()));
-    NamedCommit name = NamespaceReplay.detailOf(part).commit();
-    if (name != null) {
-      names.put(name.name(), name);
+  private void add(FeedEvent event) {
+    if (event.kind() == FeedEvent.Kind.COMMIT) {
+      ranges.merge(
+          event.subject().file(),
+          rangeOf(event),
+          (earlier, later) -> new Range(earlier.before(), later.after()));
+      bytes += event.subject().length();
     }
-    bytes += part.subject().length();
+    namesOf(event).forEach(each -> names.merge(each.name(), each, NamedCommit::then));
     events++;
+  }
+
+  private static Stream<NamedCommit> namesOf(FeedEvent event) {
+    FeedEvent.Detail detail = NamespaceReplay.detailOf(event);
+    return Stream.concat(Stream.ofNullable(detail.commit()), detail.mirrored().stream());
   }
 
   private static Range rangeOf(FeedEvent part) {

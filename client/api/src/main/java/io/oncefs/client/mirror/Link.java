@@ -9,6 +9,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.NamedCommit;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
@@ -136,6 +137,9 @@ final class Link {
   private static long bytesOf(MirrorStep step) {
     if (step instanceof MirrorStep.PlaceFile place) {
       return STEP_BYTES + place.path().length() + place.state().bytes();
+    } else if (step instanceof MirrorStep.SetNames set) {
+      return STEP_BYTES * (1L + set.names().size())
+          + set.names().stream().mapToLong(NamedCommit::bytes).sum();
     }
     return step instanceof MirrorStep.PlaceDirectory place
         ? STEP_BYTES + place.path().length() + place.from().length() + place.state().bytes()

@@ -150,7 +150,9 @@ final class NamespaceReplay {
     String path = link.settings.relative(event.path());
     EntryState state = detailOf(event).state();
     boolean moves = event.kind() == Kind.MOVE_IN || event.kind() == Kind.RENAME;
-    if (isRemoval(event)) {
+    if (!detailOf(event).mirrored().isEmpty()) {
+      return new MirrorStep.SetNames(detailOf(event).mirrored());
+    } else if (isRemoval(event)) {
       return event.subject().directory()
           ? new MirrorStep.RemoveDirectory(path)
           : new MirrorStep.RemoveFile(source);

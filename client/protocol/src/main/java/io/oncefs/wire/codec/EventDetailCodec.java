@@ -35,7 +35,9 @@ public final class EventDetailCodec {
 
   static EventDetailProto write(FeedEvent.Detail detail) {
     EventDetailProto.Builder to =
-        EventDetailProto.newBuilder().setTruncations(detail.truncations());
+        EventDetailProto.newBuilder()
+            .setTruncations(detail.truncations())
+            .addAllMirrored(MirrorStepCodec.writeNames(detail.mirrored()));
     NamedCommit commit = detail.commit();
     if (commit != null) {
       to.setCommit(write(commit));
@@ -48,18 +50,28 @@ public final class EventDetailCodec {
     return new FeedEvent.Detail(
         from.getTruncations(),
         from.hasCommit() ? read(from.getCommit()) : null,
-        from.hasState() ? read(from.getState()) : null);
+        from.hasState() ? read(from.getState()) : null,
+        MirrorStepCodec.readNames(from.getMirroredList()));
   }
 
   static NamedCommitProto write(NamedCommit commit) {
     return NamedCommitProto.newBuilder()
         .setName(commit.name())
         .setSequence(commit.sequence())
+        .addAllAborted(commit.aborted())
         .build();
   }
 
   static NamedCommit read(NamedCommitProto from) {
-    return new NamedCommit(TransactionCodec.name(from.getName()), from.getSequence());
+    return new NamedCommit(
+        TransactionCodec.name(from.getName()),
+        from.getSequence(),
+        FieldChecks.list(
+            0,
+            NamedCommit.ABORTED_MAX,
+            "aborted sequences",
+            from.getAbortedList(),
+            sequence -> sequence));
   }
 
   static EntryStateProto write(EntryState state) {

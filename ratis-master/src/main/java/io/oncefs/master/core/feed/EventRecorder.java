@@ -42,6 +42,9 @@ public final class EventRecorder {
   /** The bits of a mode that let everybody list a directory. */
   private static final int PUBLIC = 0b101_101_101;
 
+  /** Keeps a page of events far below the limit of a message. */
+  private static final int NAMES_PER_EVENT = 100;
+
   private final TableSource tables;
   private final FeedIndex feeds;
   private final PermissionIndex permissions;
@@ -116,15 +119,15 @@ public final class EventRecorder {
     }
   }
 
-  /** Records each part of a committed transaction that has bytes. */
-  public void committed(TransactionStatus transaction) {
+  /**
+   * Records each part of a committed transaction that has bytes.
+   *
+   * @param name null if it has none
+   */
+  public void committed(TransactionStatus transaction, @Nullable NamedCommit name) {
     for (TransactionStatus.Part each : transaction.parts()) {
       if (each.length() > 0) {
         FileRow file = permissions.tree().existing(each.target());
-        NamedCommit name =
-            transaction.name().isEmpty()
-                ? null
-                : new NamedCommit(transaction.name(), transaction.sequence());
         add(
             Kind.COMMIT,
             subject(file)
@@ -136,6 +139,38 @@ public final class EventRecorder {
             () -> new FeedEvent.Detail(file.edits().truncations().count(), name, null));
       }
     }
+  }
+
+  /**
+   * Records the transaction names that a mirror has copied, for mirrors of that mirror. They go to
+   * each feed with details whose tree overlaps the mirror's.
+   *
+   * @param transaction the commit that has brought them; 0 if none has
+   */
+  public void namesMirrored(FileId mirror, List<NamedCommit> names, long transaction) {
+    for (FeedRow feed : feeds.all()) {
+      FileRow top =
+          feed.detailed() && !feed.retired() ? permissions.tree().row(feed.directory()) : null;
+      if (top != null && (isWithin(top.id(), mirror) || isWithin(mirror, top.id()))) {
+        for (int at = 0; at < names.size(); at += NAMES_PER_EVENT) {
+          FeedEvent.Detail detail =
+              new FeedEvent.Detail(
+                  0, null, null, names.subList(at, Math.min(names.size(), at + NAMES_PER_EVENT)));
+          add(
+              Kind.OPEN,
+              subject(top).in(transaction),
+              Map.of(feed.id(), new Place("", List.of())),
+              Map.of(),
+              null,
+              () -> detail);
+        }
+      }
+    }
+  }
+
+  private boolean isWithin(FileId entry, FileId directory) {
+    return permissions.tree().lineage(permissions.tree().existing(entry)).stream()
+        .anyMatch(each -> each.id().equals(directory));
   }
 
   public void propertiesChanged(FileRow row) {

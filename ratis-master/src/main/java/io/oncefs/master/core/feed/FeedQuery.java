@@ -163,7 +163,7 @@ public final class FeedQuery {
   }
 
   private static boolean belongTogether(EventRow one, EventRow next) {
-    return one.kind() == FeedEvent.Kind.COMMIT
+    return one.subject().transaction() != 0
         ? one.subject().transaction() == next.subject().transaction()
         : one.kind() == FeedEvent.Kind.DELETE
             && (next.kind() == FeedEvent.Kind.PUBLISH || next.kind() == FeedEvent.Kind.RENAME);

@@ -68,7 +68,9 @@ public final class MirrorChecks {
                 each ->
                     Transactions.problemWithName(each.name()) == null
                         && each.sequence() >= 1
-                        && each.sequence() <= Limits.TRANSACTION_SEQUENCE_MAX)
+                        && each.sequence() <= Limits.TRANSACTION_SEQUENCE_MAX
+                        && each.aborted().stream()
+                            .allMatch(lower -> lower >= 1 && lower < each.sequence()))
         ? null
         : "a transaction's name or sequence is invalid";
   }

@@ -65,7 +65,7 @@ public final class TransactionIndex {
         page.stream()
             .map(this::status)
             .filter(each -> mayConcern(each, directory))
-            .map(each -> new NamedCommit(each.name(), each.sequence()))
+            .map(each -> commitAfter(0, each))
             .toList();
     return new MasterReply.Commits(
         commits, page.size() < Limits.PAGE_MAX ? "" : page.get(page.size() - 1).status().name());
@@ -92,6 +92,21 @@ public final class TransactionIndex {
   /** Returns whether a sequence was aborted, and not committed afterwards. */
   boolean wasAborted(String name, long sequence) {
     return rows.rows(TransactionTables.UNCOMMITTED).get(new Numbered(name, sequence)) != null;
+  }
+
+  /** Describes a named commit, with the sequences that were aborted since an earlier one. */
+  NamedCommit commitAfter(long earlier, TransactionStatus commit) {
+    String name = commit.name();
+    List<Numbered> aborted =
+        earlier + 1 >= commit.sequence()
+            ? List.of()
+            : Scans.keys(
+                rows.rows(TransactionTables.UNCOMMITTED)
+                    .scanDown(
+                        new Numbered(name, earlier + 1), new Numbered(name, commit.sequence())),
+                NamedCommit.ABORTED_MAX);
+    return new NamedCommit(
+        name, commit.sequence(), aborted.stream().map(Numbered::sequence).sorted().toList());
   }
 
   /** Returns the undecided transactions of a name whose sequence is below a bound, in order. */

@@ -4,12 +4,15 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.log.codec.FileRowCodecs;
 import io.oncefs.master.model.TransactionRow;
 import io.oncefs.master.tables.KeyCodec;
 import io.oncefs.master.tables.KeyCodecs;
+import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.NamedCommit;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
 import java.util.Map;
@@ -113,6 +116,19 @@ final class TransactionTables {
   void putLastCommit(TransactionRow row) {
     tables.table(LAST_COMMITS).put(row.status().name(), row);
     tables.table(UNCOMMITTED).delete(new Numbered(row.status().name(), row.status().sequence()));
+  }
+
+  /** Replaces what is known about the aborted sequences of a name, after one and up to a commit. */
+  void replaceAborted(long after, NamedCommit commit) {
+    Table<Numbered, Present> aborted = tables.table(UNCOMMITTED);
+    String name = commit.name();
+    if (after + 1 < commit.sequence()) {
+      Scans.keys(
+              aborted.scan(new Numbered(name, after + 1), new Numbered(name, commit.sequence())),
+              Integer.MAX_VALUE)
+          .forEach(aborted::delete);
+    }
+    commit.aborted().forEach(each -> aborted.put(new Numbered(name, each), Present.HERE));
   }
 
   void remove(TransactionRow row) {

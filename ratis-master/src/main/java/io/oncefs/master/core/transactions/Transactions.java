@@ -433,16 +433,26 @@ public final class Transactions {
             row.status().with(outcome, ended),
             now.clusterTimeMillis() + keptMillis,
             row.stuckClusterTimeMillis());
-    tables.put(decided);
     EventRecorder events = EventRecorder.ifNeeded(namespace.tables(), now);
     if (events != null && outcome == State.COMMITTED) {
-      events.committed(decided.status());
+      events.committed(decided.status(), nameOf(decided.status()));
     }
+    tables.put(decided);
     if (outcome == State.COMMITTED && !ended.isEmpty()) {
       advanceMirror(row.id(), ended.get(0).target(), now);
     }
     onDecision.accept(LoggedDecision.of(decided.status(), now.wallMillis()));
     return decided;
+  }
+
+  /** Describes the name of a commit that is not stored yet; null if it has none. */
+  private @Nullable NamedCommit nameOf(TransactionStatus commit) {
+    if (commit.name().isEmpty()) {
+      return null;
+    }
+    return counters.supports(FeatureLevel.V9)
+        ? index.commitAfter(index.lastSequence(commit.name()), commit)
+        : new NamedCommit(commit.name(), commit.sequence());
   }
 
   /**
@@ -468,6 +478,7 @@ public final class Transactions {
    * so the caller must have checked {@link #refusalToLower}.
    */
   public void setLastCommits(List<NamedCommit> commits, MirrorIndex.Enclosing mirror, Stamp now) {
+    List<NamedCommit> recorded = new ArrayList<>();
     for (NamedCommit each : commits) {
       TransactionRow last = index.lastCommit(each.name());
       if (last == null
@@ -477,6 +488,11 @@ public final class Transactions {
           index
               .named(each.name(), each.sequence() + 1)
               .forEach(row -> abort(row, State.FENCED, now));
+        }
+        if (counters.supports(FeatureLevel.V9)) {
+          tables.replaceAborted(
+              last == null || last.id() < mirror.row().id() ? 0 : last.status().sequence(), each);
+          recorded.add(each);
         }
         long id = counters.getAndIncrement(Counter.NEXT_FILE);
         TransactionStatus status =
@@ -491,6 +507,13 @@ public final class Transactions {
         tables.putLastCommit(new TransactionRow(status, now.clusterTimeMillis(), 0));
         namespace.tables().table(MirrorTables.NAMES).put(each.name(), mirror.directory());
       }
+    }
+    EventRecorder events =
+        recorded.isEmpty() ? null : EventRecorder.ifNeeded(namespace.tables(), now);
+    if (events != null) {
+      MirrorRow.Pending pending = mirror.row().pending();
+      events.namesMirrored(
+          mirror.directory(), recorded, pending == null ? 0 : pending.transaction());
     }
   }
 

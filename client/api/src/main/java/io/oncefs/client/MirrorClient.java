@@ -46,7 +46,7 @@ final class MirrorClient {
         .map(
             each ->
                 each.silentMillis() == MirrorStatus.UNKNOWN
-                    ? each.at(host.clock().wallMillis())
+                    ? each.silentFor(host.clock().wallMillis() - each.heartbeatMillis())
                     : each)
         .map(
             each ->

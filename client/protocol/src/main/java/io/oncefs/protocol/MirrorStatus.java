@@ -55,8 +55,8 @@ public record MirrorStatus(
         UNKNOWN);
   }
 
-  /** Returns this status as of a wall-clock time. */
-  public MirrorStatus at(long nowMillis) {
+  /** Returns this status with the time since the last heartbeat. */
+  public MirrorStatus silentFor(long millis) {
     return new MirrorStatus(
         path,
         source,
@@ -67,7 +67,7 @@ public record MirrorStatus(
         skippedBytes,
         skippedEntries,
         problem,
-        Math.max(0, nowMillis - heartbeatMillis));
+        Math.max(0, millis));
   }
 
   /** Returns what the mirror is doing. */

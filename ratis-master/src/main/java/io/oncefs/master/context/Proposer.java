@@ -28,7 +28,7 @@ public final class Proposer {
   private final EventLoop loop;
   private final Clock clock;
   private final MasterMetrics metrics;
-  private @Nullable Leadership leadership;
+  private volatile @Nullable Leadership leadership;
 
   public Proposer(NodeId self, CommandLog log, EventLoop loop, Clock clock, MasterMetrics metrics) {
     this.self = self;
@@ -59,6 +59,11 @@ public final class Proposer {
   public long clusterTimeMillis() {
     Leadership current = leadership;
     return current == null ? 0 : current.clusterTimeMillis(clock.nanos());
+  }
+
+  /** Returns the wall clock and the {@link #clusterTimeMillis cluster time}. Thread-safe. */
+  public Stamp now() {
+    return new Stamp(clock.wallMillis(), clusterTimeMillis());
   }
 
   /**

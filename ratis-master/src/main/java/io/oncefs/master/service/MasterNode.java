@@ -138,7 +138,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
             replies);
     this.servers =
         new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, levels, metrics);
-    this.reads = new ReadHandler(settings, host, log, views, replies, imageReaders);
+    this.reads = new ReadHandler(settings, host, log, views, replies, imageReaders, proposer::now);
     this.linearizableReads = new LinearizableReads(log, loop);
     this.sampled = sample();
     this.hasRoom = log.hasRoom();
@@ -361,7 +361,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
         views.read(this::transactions),
         views.read(Counters::level),
         proposer.isLeader() ? leader.tiering().status() : MasterReply.Tiers.NONE,
-        views.read(rows -> MirrorSummary.of(rows, clock.wallMillis())));
+        views.read(rows -> MirrorSummary.of(rows, proposer.now())));
   }
 
   private TransactionSummary transactions(RowSource rows) {

@@ -4,6 +4,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorStatus;
@@ -15,14 +16,14 @@ import java.util.Objects;
 final class MirrorQueries {
   private MirrorQueries() {}
 
-  static MasterReply mirrors(RowSource rows, MasterRequest.ListMirrors request, long wallMillis) {
+  static MasterReply mirrors(RowSource rows, MasterRequest.ListMirrors request, Stamp now) {
     MirrorIndex index = new MirrorIndex(rows);
     if (request.path().isEmpty()) {
       return new MasterReply.Mirrors(
           index.all().stream()
               .sorted(Comparator.comparing(MirrorStatus::phase))
               .limit(Limits.PAGE_MAX)
-              .map(each -> each.at(wallMillis))
+              .map(each -> withSilence(index, each, now))
               .toList());
     }
     String problem = FilePath.problemWith(request.path());
@@ -33,7 +34,20 @@ final class MirrorQueries {
     return new MasterReply.Mirrors(
         mirror == null
             ? List.of()
-            : List.of(MirrorIndex.status(request.path(), mirror.row()).at(wallMillis)));
+            : List.of(withSilence(index, MirrorIndex.status(request.path(), mirror.row()), now)));
+  }
+
+  /**
+   * Adds the time since the last heartbeat.
+   *
+   * @param now its cluster time is 0 on a follower, which has only its wall clock
+   */
+  static MirrorStatus withSilence(MirrorIndex index, MirrorStatus status, Stamp now) {
+    Stamp renewed = Objects.requireNonNull(index.at(status.path())).row().lease().renewed();
+    return status.silentFor(
+        now.clusterTimeMillis() == 0
+            ? now.wallMillis() - renewed.wallMillis()
+            : now.clusterTimeMillis() - renewed.clusterTimeMillis());
   }
 
   static MasterReply copies(RowSource rows, MasterRequest.ListCopies request) {

@@ -2,6 +2,7 @@ package io.oncefs.master.service;
 
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.MirrorStatus;
 import java.util.List;
 
@@ -22,13 +23,13 @@ public record MirrorSummary(
     long skippedBytes,
     long skippedEntries,
     List<MirrorStatus> all) {
-  static MirrorSummary of(RowSource rows, long wallMillis) {
+  static MirrorSummary of(RowSource rows, Stamp now) {
     MirrorIndex index = new MirrorIndex(rows);
     List<MirrorStatus> all =
         index.hasMirrors()
             ? index.all().stream()
                 .filter(each -> each.phase() != MirrorStatus.Phase.PROMOTED)
-                .map(each -> each.at(wallMillis))
+                .map(each -> MirrorQueries.withSilence(index, each, now))
                 .toList()
             : List.of();
     return new MirrorSummary(
@@ -40,7 +41,7 @@ public record MirrorSummary(
                 each ->
                     Math.max(
                         0,
-                        wallMillis
+                        now.wallMillis()
                             - (isCopying(each) ? each.heartbeatMillis() : each.currentMillis())))
             .max()
             .orElse(0),

@@ -5,6 +5,7 @@ import io.oncefs.master.context.TableViews;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LeaderInfo;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.LeaderClaim;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -15,6 +16,7 @@ import io.oncefs.runtime.Host;
 import io.oncefs.runtime.InlineReadPolicy;
 import io.oncefs.runtime.LoopGroup;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,14 +52,15 @@ final class ReadHandler implements AutoCloseable {
       CommandLog log,
       TableViews views,
       ReplyFactory replies,
-      ImageReaders imageReaders) {
+      ImageReaders imageReaders,
+      Supplier<Stamp> now) {
     this.imageReaders = imageReaders;
     this.settings = settings;
     this.host = host;
     this.log = log;
     this.views = views;
     this.replies = replies;
-    this.queries = new TableQueries(settings.maintenance().trashMillis(), host.clock());
+    this.queries = new TableQueries(settings.maintenance().trashMillis(), now);
     this.readers = new LoopGroup(host, "master-reads-" + settings.node(), READERS);
     this.feedPolls = new FeedPolls(readers.all().get(0), host.clock(), views);
     this.inlinePolicy = new InlineReadPolicy(host.clock());

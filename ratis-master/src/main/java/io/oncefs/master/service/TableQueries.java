@@ -29,6 +29,7 @@ import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.SnapshotRow;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.TransactionRow;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Rows;
@@ -43,25 +44,25 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.TrashMark;
 import io.oncefs.protocol.security.BearerToken;
 import io.oncefs.protocol.security.User;
-import io.oncefs.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers read requests from the tables. Thread-safe. */
 final class TableQueries {
   private final long trashMillis;
-  private final Clock clock;
+  private final Supplier<Stamp> now;
   private final ListingCache listings = new ListingCache();
 
   /**
    * @param trashMillis how long the trash keeps a deletion
    */
-  TableQueries(long trashMillis, Clock clock) {
-    this.clock = clock;
+  TableQueries(long trashMillis, Supplier<Stamp> now) {
+    this.now = now;
     this.trashMillis = trashMillis;
   }
 
@@ -112,7 +113,7 @@ final class TableQueries {
     } else if (query instanceof MasterRequest.ListFeeds) {
       return new FeedIndex(rows).list();
     } else if (query instanceof MasterRequest.ListMirrors list) {
-      return MirrorQueries.mirrors(rows, list, clock.wallMillis());
+      return MirrorQueries.mirrors(rows, list, now.get());
     } else if (query instanceof MasterRequest.ListCopies list) {
       return atPath(rows, list.path(), row -> MirrorQueries.copies(rows, list));
     } else if (query instanceof MasterRequest.ListCommits list) {

@@ -28,7 +28,7 @@ class MirrorProblemsTest {
                     0,
                     0,
                     problem)
-                .at(NOW)));
+                .silentFor(silentMillis)));
   }
 
   private static List<String> codes(Phase phase, long silentMillis, long lagMillis) {

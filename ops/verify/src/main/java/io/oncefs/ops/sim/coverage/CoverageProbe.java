@@ -152,6 +152,7 @@ public enum CoverageProbe {
   MIRROR_TAKEN_OVER("a second process took over a mirror"),
   MIRROR_CUT("a copy followed a truncation of its source"),
   MIRROR_SKIPPED("a source was trimmed beyond the end of its copy"),
+  MIRROR_INCOMPLETE("something that was moved into a mirror could not be read yet"),
   MIRROR_REFUSED_WRITER("the tail of a copy refused an ordinary writer"),
   MIRROR_DUPLICATE("a promoted copy recognized a record from its source"),
   MIRROR_RESUMED("a writer appended to a promoted copy what the mirror had not copied"),

@@ -1,13 +1,18 @@
 package io.oncefs.ops.sim.mirror;
 
 import io.oncefs.common.FileId;
+import io.oncefs.master.core.feed.FeedIndex;
+import io.oncefs.master.core.mirror.IncompleteCopies;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.MirrorTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyRow;
+import io.oncefs.master.model.FeedRow;
 import io.oncefs.master.model.FileEdits;
+import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Outcome;
@@ -27,8 +32,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +46,12 @@ import org.jspecify.annotations.Nullable;
  * ever had must be that of its source.
  */
 final class MirrorOracle {
-  /** A part of a source transaction. */
-  private record Part(FileId file, long truncations, long offset, long end) {}
+  /**
+   * A part of a source transaction.
+   *
+   * @param inside whether its file was in the tree at the commit
+   */
+  private record Part(FileId file, long truncations, long offset, long end, boolean inside) {}
 
   private record Commit(String name, long sequence, List<Part> parts) {}
 
@@ -67,6 +79,14 @@ final class MirrorOracle {
 
   private final Map<Long, TransactionStatus> begun = new HashMap<>();
   private final List<Commit> commits = new ArrayList<>();
+  private final KeptData kept = new KeptData();
+
+  /** The paths of the source's files, by the number of the feed's next event. */
+  private final NavigableMap<Long, Map<FileId, String>> pathsAt = new TreeMap<>();
+
+  /** The source files whose copies could not be read after the last entry before the promotion. */
+  private final Set<FileId> unreadable = new HashSet<>();
+
   private @Nullable MirrorRow mirror;
 
   /** Must be created before the first transaction. */
@@ -87,7 +107,13 @@ final class MirrorOracle {
         sourceCluster.raft.observer.andThen(
             (command, outcome) -> run.guarded(() -> onSourceEntry(command, outcome)));
     targetCluster.raft.observer =
-        (command, outcome) -> run.guarded(() -> targetCluster.read(this::observeTarget));
+        targetCluster.raft.observer.andThen(
+            (command, outcome) -> run.guarded(() -> targetCluster.read(this::observeTarget)));
+  }
+
+  /** Returns whether the mirror says that it lacks something that is in the tree. */
+  boolean isListing() {
+    return mirror != null && mirror.progress().listing();
   }
 
   @Nullable Phase phase() {
@@ -100,11 +126,26 @@ final class MirrorOracle {
     for (FileRow each : source.entries.values()) {
       sourceFiles.put(each.id(), each);
       absent.remove(each.id());
+      if (!each.directory()) {
+        kept.observe(rows, each);
+      }
+    }
+    FileRow top = source.entries.get("");
+    FeedRow feed = top == null ? null : new FeedIndex(rows).of(top.id());
+    if (feed != null) {
+      pathsAt.computeIfAbsent(feed.end().number(), number -> paths());
     }
     return left.addAll(absent);
   }
 
+  private Map<FileId, String> paths() {
+    Map<FileId, String> paths = new HashMap<>();
+    source.entries.forEach((path, row) -> paths.put(row.id(), path));
+    return paths;
+  }
+
   private void onSourceEntry(Command command, Outcome outcome) {
+
     sourceCluster.read(this::observeSource);
     if (outcome.result() instanceof Result.Transaction step
         && !outcome.repeated()
@@ -133,16 +174,17 @@ final class MirrorOracle {
         new Commit(
             status.name(),
             status.sequence(),
-            ranges.stream()
-                .filter(each -> each.length() > 0 && sourceFiles.containsKey(each.target()))
-                .map(
-                    each ->
-                        new Part(
-                            each.target(),
-                            sourceRow(each.target()).edits().truncations().count(),
-                            each.offset(),
-                            each.offset() + each.length()))
-                .toList()));
+            ranges.stream().filter(each -> each.length() > 0).map(this::partOf).toList()));
+  }
+
+  private Part partOf(RoundMember.Range range) {
+    FileRow file = sourceCluster.read(rows -> new FileTree(rows).existing(range.target()));
+    return new Part(
+        file.id(),
+        file.edits().truncations().count(),
+        range.offset(),
+        range.offset() + range.length(),
+        sourceFiles.containsKey(file.id()));
   }
 
   private FileRow sourceRow(FileId file) {
@@ -170,10 +212,37 @@ final class MirrorOracle {
         copies.put(origin.source(), new Copy(each, origin, target.length(rows, each)));
       }
     }
+    Map<FileId, String> expected =
+        Objects.requireNonNull(pathsAt.floorEntry(found.row().progress().position().number()))
+            .getValue();
+    if (phase() == Phase.PROMOTED) {
+      copies.values().stream()
+          .map(each -> kept.threatTo(rows, each))
+          .filter(Objects::nonNull)
+          .forEach(run::anomaly);
+    } else {
+      findUnreadable(rows, expected);
+    }
     if (phase() != Phase.COPYING) {
-      commits.forEach(each -> checkWhole(rows, each));
+      commits.forEach(each -> checkWhole(rows, each, expected.keySet()));
     }
     return true;
+  }
+
+  /** A forced promotion reveals these files, as its documentation says. */
+  private void findUnreadable(RowSource rows, Map<FileId, String> expected) {
+    unreadable.clear();
+    if (isListing()) {
+      expected.forEach(
+          (file, path) -> {
+            if (new IncompleteCopies(rows)
+                    .refusalToLookUp(new FileTree(rows).walk(new FilePath(targetRoot + path)))
+                != null) {
+              unreadable.add(file);
+            }
+          });
+      hitIf(!unreadable.isEmpty(), CoverageProbe.MIRROR_INCOMPLETE);
+    }
   }
 
   private static CopyRow originOf(RowSource rows, FileRow file) {
@@ -181,13 +250,22 @@ final class MirrorOracle {
         rows.rows(MirrorTables.COPIES).get(file.id()), "a file in the mirror is no copy");
   }
 
-  private void checkWhole(RowSource rows, Commit commit) {
+  /**
+   * @param expected the files that were in the tree at the mirror's position in the feed
+   */
+  private void checkWhole(RowSource rows, Commit commit, Set<FileId> expected) {
     Set<Boolean> present = new HashSet<>();
     for (Part each : commit.parts()) {
-      FileEdits edits = sourceRow(each.file()).edits();
-      if (!left.contains(each.file())
+      boolean due = each.inside() || expected.contains(each.file());
+      FileEdits edits = due ? sourceRow(each.file()).edits() : FileEdits.NONE;
+      if (due
+          && !left.contains(each.file())
+          && !unreadable.contains(each.file())
           && edits.truncations().unchangedSince(each.truncations()) >= each.end()
           && edits.firstOffset() <= each.offset()) {
+        if (!each.inside()) {
+          present.add(true);
+        }
         Copy copy = copies.get(each.file());
         long length =
             copy == null || copy.origin().truncations() < each.truncations() ? 0 : copy.length();
@@ -244,6 +322,39 @@ final class MirrorOracle {
       }
     }
     return missing == 0;
+  }
+
+  /** Returns the last sequence of each name that the copy has, after the promotion. */
+  Map<String, Long> lastSequences() {
+    Map<String, Long> last = new TreeMap<>();
+    for (Commit each : commits) {
+      TransactionRow row =
+          each.name().isEmpty()
+              ? null
+              : targetCluster
+                  .read(
+                      rows ->
+                          Optional.ofNullable(new TransactionIndex(rows).lastCommit(each.name())))
+                  .orElse(null);
+      if (row != null) {
+        last.put(each.name(), row.status().sequence());
+      }
+    }
+    return last;
+  }
+
+  /** Returns the sequences of a name that were begun on the source and never committed. */
+  List<Long> uncommitted(String name) {
+    return begun.values().stream()
+        .filter(each -> each.name().equals(name))
+        .map(TransactionStatus::sequence)
+        .filter(
+            sequence ->
+                commits.stream()
+                    .noneMatch(each -> each.name().equals(name) && each.sequence() == sequence))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Returns how the target's tree differs from the source's. */

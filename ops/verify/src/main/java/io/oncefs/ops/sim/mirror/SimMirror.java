@@ -22,6 +22,8 @@ final class SimMirror {
   private final FaultHandler faults;
   private @Nullable SimHost host;
   private boolean begun;
+  private boolean stopped;
+  private boolean mayGiveUp;
   private String lastMessage = "not started";
 
   SimMirror(
@@ -50,11 +52,23 @@ final class SimMirror {
         });
   }
 
+  /** Kills the process for good. */
+  void stop() {
+    stopped = true;
+    lastMessage = "";
+    restart();
+  }
+
+  /** Lets the process end with a failure, because its mirror can never continue. */
+  void allowGivingUp() {
+    mayGiveUp = true;
+  }
+
   private void restart() {
     if (host != null) {
       host.kill();
     }
-    if (begun && atSource.isUp() && atTarget.isUp()) {
+    if (begun && !stopped && atSource.isUp() && atTarget.isUp()) {
       host = new SimHost(source.scheduler, faults);
       var unused =
           new MirrorProcess(
@@ -68,7 +82,7 @@ final class SimMirror {
               .whenComplete(
                   (promoted, thrown) -> {
                     lastMessage = "";
-                    if (thrown != null) {
+                    if (thrown != null && !mayGiveUp) {
                       run.anomaly("a mirror process has given up: " + thrown);
                     }
                   });

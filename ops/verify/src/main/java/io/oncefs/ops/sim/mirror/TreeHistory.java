@@ -21,6 +21,8 @@ import io.oncefs.protocol.IdempotencyRecord;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,9 @@ final class TreeHistory {
   private final Map<Version, Map<ChunkTables.ExtentKey, FileExtent>> extents =
       new LinkedHashMap<>();
 
+  /** The extents that each version got from a concat, which may be of the file's own clone. */
+  private final Map<Version, Set<ChunkTables.ExtentKey>> added = new HashMap<>();
+
   /** The rows of the entries that are in the tree now, by their relative paths. */
   final Map<String, FileRow> entries = new TreeMap<>();
 
@@ -67,17 +72,31 @@ final class TreeHistory {
     ChunkIndex index = new ChunkIndex(rows);
     for (FileRow each : entries.values()) {
       if (!each.directory()) {
-        Map<ChunkTables.ExtentKey, FileExtent> known =
-            extents.computeIfAbsent(
-                new Version(each.id(), truncations.applyAsLong(each)),
-                version -> new LinkedHashMap<>());
-        if (each.chunks() > 0) {
-          index
-              .firstExtents(each.id(), Integer.MAX_VALUE)
-              .forEach(extent -> known.put(extent.place(), extent));
-        }
+        Version version = new Version(each.id(), truncations.applyAsLong(each));
+        observe(
+            version,
+            each.chunks() > 0 ? index.firstExtents(each.id(), Integer.MAX_VALUE) : List.of());
       }
     }
+  }
+
+  private void observe(Version version, List<FileExtent> present) {
+    boolean first = !extents.containsKey(version);
+    Map<ChunkTables.ExtentKey, FileExtent> known =
+        extents.computeIfAbsent(version, unseen -> new LinkedHashMap<>());
+    Set<ChunkTables.ExtentKey> earlier =
+        addedTo(new Version(version.file(), version.truncations() - 1));
+    for (FileExtent each : present) {
+      boolean isNew = known.put(each.place(), each) == null;
+      if (isNew
+          && (first ? earlier.contains(each.place()) : !each.span().equals(ChunkSpan.WHOLE))) {
+        added.computeIfAbsent(version, unseen -> new HashSet<>()).add(each.place());
+      }
+    }
+  }
+
+  private Set<ChunkTables.ExtentKey> addedTo(Version version) {
+    return added.getOrDefault(version, Set.of());
   }
 
   private void collect(FileTree tree, String path, FileRow row) {
@@ -124,14 +143,18 @@ final class TreeHistory {
     return pieces;
   }
 
-  /** Returns the appends of named writers that a version has whole, in order. */
+  /**
+   * Returns the appends of named writers that a version has whole, in order. Those that were cut
+   * off and came back with a clone count as truncated.
+   */
   List<Batch> namedAppends(Version version) {
     List<Batch> appends = new ArrayList<>();
     for (FileExtent each : extents.getOrDefault(version, Map.of()).values()) {
       boolean own =
           each.chunk().file().equals(version.file())
               && each.chunk().start() == each.start()
-              && each.span().offset() == 0;
+              && each.span().offset() == 0
+              && !addedTo(version).contains(each.place());
       long end = each.span().equals(ChunkSpan.WHOLE) ? Long.MAX_VALUE : each.end();
       for (Batch batch :
           own ? cluster.read(rows -> batches(rows, each.chunk().id())) : List.<Batch>of()) {

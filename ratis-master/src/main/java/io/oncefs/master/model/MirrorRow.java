@@ -21,6 +21,8 @@ public record MirrorRow(
     Lease lease,
     Health health,
     @Nullable Pending pending) {
+  public static final String STAGING_PREFIX = ".oncefs-mirror-";
+
   /** The process and the session that may change the mirror. */
   public record Lease(long holder, long session, boolean failback, Stamp renewed) {}
 
@@ -49,7 +51,7 @@ public record MirrorRow(
 
   /** Returns the name of the directory in which copies wait until they are complete. */
   public String stagingName() {
-    return ".oncefs-mirror-" + createdMillis;
+    return STAGING_PREFIX + createdMillis;
   }
 
   public MirrorRow with(Phase newPhase) {

@@ -2,8 +2,11 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.namespace.MirrorTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -11,6 +14,7 @@ import io.oncefs.protocol.MirrorStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the reads of mirrors on their target cluster. */
 final class MirrorQueries {
@@ -48,6 +52,19 @@ final class MirrorQueries {
         now.clusterTimeMillis() == 0
             ? now.wallMillis() - renewed.wallMillis()
             : now.clusterTimeMillis() - renewed.clusterTimeMillis());
+  }
+
+  /**
+   * Returns the name that listings of a mirror's directory leave out; null for other directories.
+   */
+  static @Nullable String stagingName(RowSource rows, FileRow directory) {
+    MirrorRow mirror =
+        new MirrorIndex(rows).hasMirrors()
+            ? rows.rows(MirrorTables.MIRRORS).get(directory.id())
+            : null;
+    return mirror == null || mirror.phase() == MirrorStatus.Phase.PROMOTED
+        ? null
+        : mirror.stagingName();
   }
 
   static MasterReply copies(RowSource rows, MasterRequest.ListCopies request) {

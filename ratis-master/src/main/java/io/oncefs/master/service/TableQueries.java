@@ -223,8 +223,20 @@ final class TableQueries {
       return ReplyFactory.failed(incomplete);
     }
     int max = page(request.max());
+    String staging = MirrorQueries.stagingName(rows, directory);
     List<FileRow> children =
-        listings.children(new FileTree(rows), directory, request.startAfter(), max + 1);
+        listings.children(
+            new FileTree(rows), directory, request.startAfter(), max + (staging == null ? 1 : 2));
+    return page(
+        staging == null
+            ? children
+            : children.stream().filter(each -> !each.name().equals(staging)).toList(),
+        request,
+        max);
+  }
+
+  private static MasterReply page(
+      List<FileRow> children, MasterRequest.ListDirectory request, int max) {
     String prefix = request.path().equals("/") ? "/" : request.path() + "/";
     RevisionIndex revisions = new RevisionIndex(rows);
     List<FileStatus> entries =

@@ -214,7 +214,7 @@ class MirrorTest {
     east.create("/slow/large");
     append(east, "/slow/large", 1, "x".repeat(100_000));
     try (Mirror mirror = west.mirrorFrom(east, "/slow", "/slow", new MirrorOptions(1, false))) {
-      eventually(() -> !west.list("/slow").isEmpty());
+      eventually(() -> status("/slow").state() == MirrorInfo.State.COPYING);
       assertThrows(PreconditionFailed.class, () -> west.promoteMirror("/slow", false));
       west.promoteMirror("/slow", true);
       mirror.awaitPromotion();

@@ -7,6 +7,7 @@ import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FeedEvent.Kind;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +21,16 @@ final class EventFilter {
   private final String watched;
   private final int watchedDepth;
   private final @Nullable User user;
+  private final Predicate<String> hidden;
 
   /**
    * @param top the path of the feed's directory
    * @param path the watched path, which lies within it
    * @param user null if no permissions apply
+   * @param hidden says which paths no listing shows
    */
-  EventFilter(FilePath top, FilePath path, @Nullable User user) {
+  EventFilter(FilePath top, FilePath path, @Nullable User user, Predicate<String> hidden) {
+    this.hidden = hidden;
     this.top = top.isRoot() ? "" : top.text();
     this.watched = path.isRoot() ? "" : path.text().substring(this.top.length());
     this.watchedDepth = path.names().size() - top.names().size();
@@ -77,7 +81,7 @@ final class EventFilter {
       return null;
     }
     String path = top + place.path();
-    return path.isEmpty() ? "/" : path;
+    return path.isEmpty() ? "/" : hidden.test(path) ? null : path;
   }
 
   private boolean isPermitted(Place place) {

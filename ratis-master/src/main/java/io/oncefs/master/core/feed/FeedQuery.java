@@ -4,6 +4,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.master.core.access.AccessCheck;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
@@ -11,6 +12,7 @@ import io.oncefs.master.model.EventRow;
 import io.oncefs.master.model.FeedRow;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FeedListing;
@@ -124,7 +126,7 @@ public final class FeedQuery {
   }
 
   private MasterReply read(FeedRow feed, FilePath top, long from) {
-    EventFilter filter = new EventFilter(top, path, user);
+    EventFilter filter = new EventFilter(top, path, user, this::isStaged);
     long next = from;
     if (request.detailed() && !(feed.detailed() && top.equals(path))) {
       return expired("it is not from the feed of a mirror of this directory");
@@ -190,11 +192,29 @@ public final class FeedQuery {
     }
     String prefix = at.equals("/") ? at : at + "/";
     for (FileRow each : entries.subList(0, Math.min(entries.size(), request.max()))) {
-      events.add(existing(each, prefix + each.name(), next, each.directory()));
+      if (!isStaged(prefix + each.name())) {
+        events.add(existing(each, prefix + each.name(), next, each.directory()));
+      }
     }
     return entries.size() > request.max()
         ? new FeedListing(listing.directory(), entries.get(request.max() - 1).name())
         : null;
+  }
+
+  /** Returns whether a path lies in the staging directory of a mirror, which only mirrors see. */
+  private boolean isStaged(String entry) {
+    String marker = "/" + MirrorRow.STAGING_PREFIX;
+    for (int at = entry.indexOf(marker);
+        at >= 0 && !request.detailed();
+        at = entry.indexOf(marker, at + 1)) {
+      String directory = at == 0 ? "/" : entry.substring(0, at);
+      MirrorIndex.Enclosing mirror =
+          FilePath.problemWith(directory) == null ? new MirrorIndex(rows).at(directory) : null;
+      if (mirror != null && (entry + "/").startsWith(mirror.row().stagingName() + "/", at + 1)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private FeedEvent existing(FileRow row, String at, long next, boolean unlisted) {

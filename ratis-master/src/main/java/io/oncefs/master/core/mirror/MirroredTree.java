@@ -1,6 +1,9 @@
 package io.oncefs.master.core.mirror;
 
 import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
 import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.MirrorTables;
@@ -11,6 +14,7 @@ import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.CopyRow;
 import io.oncefs.master.model.FilePath;
@@ -99,6 +103,36 @@ final class MirroredTree {
     return copy != null && condition.test(copy)
         ? namespace.tree().existing(copy.file().file())
         : null;
+  }
+
+  /**
+   * Does a part of a cut that is too long for one log entry, and returns whether it has. The source
+   * may have made it in several truncations, or have fewer chunks. The tail must be sealed.
+   */
+  boolean shortenBefore(MirrorStep step) throws StepRefused {
+    if (!(step instanceof MirrorStep.Cut cut) || !isAtLevel9()) {
+      return false;
+    }
+    MirrorCopy copy = present(cut.source());
+    int max = Limits.EXTENTS_PER_CHANGE_MAX;
+    if (copy == null || copy.truncations() >= cut.truncations() || copy.file().chunks() <= max) {
+      return false;
+    }
+    FileId file = copy.file().file();
+    long length = Math.max(cut.length(), copy.file().firstOffset());
+    List<ExtentKey> last =
+        Scans.keys(
+            tables
+                .table(ChunkTables.EXTENTS)
+                .scanDown(new ExtentKey(file, length, 0), new ExtentKey(file, Long.MAX_VALUE, 0)),
+            max + 1);
+    // Half of the limit leaves room for empty chunks that start at the same offset.
+    long shorter = last.size() > max ? last.get(max / 2).start() : copy.file().sealedLength();
+    if (shorter == copy.file().sealedLength()) {
+      return false;
+    }
+    run(new FileChange.Truncate(request, pathOf(copy), shorter));
+    return true;
   }
 
   /** Applies a step whose tail is sealed. */
@@ -319,7 +353,14 @@ final class MirroredTree {
         || !Objects.equals(wanted.retentionUser(), actual.retentionUser())) {
       run(new FileChange.SetRetention(request, path, wanted.retention()), wanted.retentionUser());
     }
-    if (!row.directory() && !wanted.options().equals(actual.options())) {
+    if (row.directory() || wanted.options().equals(actual.options())) {
+      return;
+    }
+    if (row.chunks() > Limits.EXTENTS_PER_CHANGE_MAX && isAtLevel9()) {
+      // The source had fewer chunks when it made this change, and a refusal would stop the mirror.
+      context.snapshots().beforeChange(existing(path));
+      context.extents().setOptions(existing(path), wanted.options());
+    } else {
       run(
           new FileChange.SetReplication(
               request, path, wanted.options().replication(), wanted.options().minimumReplicas()));

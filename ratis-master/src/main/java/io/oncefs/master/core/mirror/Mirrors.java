@@ -70,14 +70,23 @@ public final class Mirrors {
     }
   }
 
-  /** Returns the tails that some step needs sealed, or null if there are none. */
+  /**
+   * Returns the tails that some step needs sealed, or that a long cut has only begun; null if the
+   * steps can be applied.
+   */
   private @Nullable Result sealFirst(MirrorChange change, Stamp now) throws StepRefused {
     if (change.steps().stream().noneMatch(MirrorStep::needsSession)) {
       return null;
     }
     MirroredTree tree = new MirroredTree(context, change, ofSession(change), now);
-    return OperationContext.sealFirst(
-        change.steps().stream().map(tree::toSeal).filter(Objects::nonNull).distinct().toList());
+    Result blocked =
+        OperationContext.sealFirst(
+            change.steps().stream().map(tree::toSeal).filter(Objects::nonNull).distinct().toList());
+    for (MirrorStep each : change.steps()) {
+      blocked =
+          blocked == null && tree.shortenBefore(each) ? new Result.Blocked(List.of()) : blocked;
+    }
+    return blocked;
   }
 
   private Result applySteps(MirrorChange change, Stamp now) throws StepRefused {

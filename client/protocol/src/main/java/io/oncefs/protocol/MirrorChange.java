@@ -19,6 +19,8 @@ public record MirrorChange(RequestId request, String path, long session, List<Mi
 
   @Override
   public FeatureLevel level() {
-    return FeatureLevel.V8;
+    return steps.stream().anyMatch(MirrorStep.ForgetNames.class::isInstance)
+        ? FeatureLevel.V9
+        : FeatureLevel.V8;
   }
 }

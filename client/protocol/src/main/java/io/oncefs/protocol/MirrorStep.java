@@ -128,6 +128,20 @@ public sealed interface MirrorStep {
   }
 
   /**
+   * In a failback, discards what only this cluster knows about transactions in the tree that was
+   * the source before: its undecided transactions, and the last commits of these names. Needs
+   * feature level 9.
+   *
+   * @param feed identifies that tree by its feed, which the earlier mirror has read
+   * @param names those that the present source does not have
+   */
+  record ForgetNames(FeedPosition feed, List<String> names) implements MirrorStep {
+    public ForgetNames {
+      names = List.copyOf(names);
+    }
+  }
+
+  /**
    * Ends the mirror for good, and makes its tree writable.
    *
    * @param force whether to do so although the first copy is incomplete

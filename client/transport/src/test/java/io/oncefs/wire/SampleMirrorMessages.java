@@ -80,6 +80,7 @@ final class SampleMirrorMessages {
             new MirrorStep.ClearStaging(),
             new MirrorStep.Begin(NAMES, PROGRESS),
             new MirrorStep.SetNames(NAMES),
+            new MirrorStep.ForgetNames(POSITION, List.of("job")),
             new MirrorStep.Promote(false));
     return List.of(
         new MirrorChange(new RequestId(new Id128(1, 2), 3), "/copy", -18, steps),

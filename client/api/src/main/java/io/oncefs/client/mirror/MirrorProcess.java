@@ -72,7 +72,8 @@ public final class MirrorProcess implements AutoCloseable {
 
   private void attach() {
     Link link = newLink();
-    MirrorSession session = new MirrorSession(link, holder, applied, this::onProgress);
+    MirrorSession session =
+        new MirrorSession(link, holder, applied, this::onProgress, message -> say(warn, message));
     whenFailed(
         session
             .attach()

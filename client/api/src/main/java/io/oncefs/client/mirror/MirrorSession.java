@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,12 @@ final class MirrorSession {
    * @param applied what {@link #applied} returned for the previous session
    * @param onProgress runs after each page of the feed
    */
-  MirrorSession(Link link, long holder, @Nullable FeedReader applied, Runnable onProgress) {
+  MirrorSession(
+      Link link,
+      long holder,
+      @Nullable FeedReader applied,
+      Runnable onProgress,
+      Consumer<String> warn) {
     this.applied = applied;
     this.onProgress = onProgress;
     this.link = link;
@@ -52,7 +58,7 @@ final class MirrorSession {
     this.holder = holder;
     this.active = new ActiveFiles(link);
     this.snapshots = new SourceSnapshots(link);
-    this.names = new TransactionNames(link);
+    this.names = new TransactionNames(link, warn);
     this.completeness = new Completeness(active, names);
   }
 

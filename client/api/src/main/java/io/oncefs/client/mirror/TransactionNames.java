@@ -1,5 +1,10 @@
 package io.oncefs.client.mirror;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.protocol.FeedPosition;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorStep;
@@ -9,8 +14,10 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Copies the sequences of the transaction names for which the feed has no events. */
@@ -18,6 +25,8 @@ final class TransactionNames {
 
   /** Keeps a change far below the limit of a request. */
   private static final int NAMES_PER_STEP = 500;
+
+  private static final int NAMES_SHOWN = 10;
 
   /**
    * Names that the target lacks or has at an earlier sequence.
@@ -27,11 +36,13 @@ final class TransactionNames {
   private record Listing(List<NamedCommit> commits, boolean missing, long endedNanos) {}
 
   private final Link link;
+  private final Consumer<String> warn;
 
   /** The oldest listing that is not applied, and the newest. */
   private final Deque<Listing> pending = new ArrayDeque<>();
 
-  TransactionNames(Link link) {
+  TransactionNames(Link link, Consumer<String> warn) {
+    this.warn = warn;
     this.link = link;
   }
 
@@ -40,7 +51,64 @@ final class TransactionNames {
    * with them.
    */
   CompletableFuture<Void> copyAll() {
-    return atSource().thenCompose(commits -> set(commits.values()));
+    return atSource()
+        .thenCompose(
+            commits ->
+                (link.settings.failback() ? forgetLost(commits.keySet()) : Link.done())
+                    .thenCompose(forgotten -> set(commits.values())));
+  }
+
+  /**
+   * A name that only the former source has committed would make its next transactions duplicates.
+   * The present source was promoted, and still knows which feed it has read.
+   */
+  private CompletableFuture<Void> forgetLost(Set<String> known) {
+    return link.askSource(
+            new MasterRequest.ListMirrors(link.settings.source()), MasterReply.Mirrors.class)
+        .thenCompose(
+            reply ->
+                reply.mirrors().isEmpty()
+                    ? completedFuture(false)
+                    : forget(reply.mirrors().get(0).progress().position(), known))
+        // A name whose files are gone for good may or may not have belonged to the tree.
+        .thenCompose(forgotten -> atTarget(forgotten ? link.settings.target() : "/"))
+        .thenAccept(remaining -> warnOf(unknown(remaining, known)));
+  }
+
+  /** Yields false if the target cannot do it: below feature level 9, or without that feed. */
+  private CompletableFuture<Boolean> forget(FeedPosition feed, Set<String> known) {
+    return atTarget("/")
+        .thenCompose(
+            all -> {
+              List<String> names = unknown(all, known);
+              // Even without names, the step aborts the undecided transactions.
+              return link.inOrder(
+                  names.isEmpty() ? List.of(names).iterator() : Link.pages(names, NAMES_PER_STEP),
+                  page -> link.apply(List.of(new MirrorStep.ForgetNames(feed, page))));
+            })
+        .thenApply(forgotten -> true)
+        .exceptionallyCompose(
+            thrown -> {
+              Failure.Kind kind = OperationFailed.failureOf(thrown).kind();
+              return kind == Failure.Kind.UPGRADE_REQUIRED || kind == Failure.Kind.NOT_FOUND
+                  ? completedFuture(false)
+                  : CompletableFuture.failedFuture(thrown);
+            });
+  }
+
+  private static List<String> unknown(Map<String, NamedCommit> commits, Set<String> known) {
+    return commits.keySet().stream().filter(each -> !known.contains(each)).toList();
+  }
+
+  private void warnOf(List<String> names) {
+    if (!names.isEmpty()) {
+      warn.accept(
+          "the source does not have these transaction names, which keep their sequences on the"
+              + " target: "
+              + String.join(", ", names.subList(0, Math.min(names.size(), NAMES_SHOWN)))
+              + (names.size() > NAMES_SHOWN ? " and " + (names.size() - NAMES_SHOWN) + " more" : "")
+              + "; if one has written to this tree, continue it under a new name");
+    }
   }
 
   /**

@@ -98,6 +98,10 @@ public final class MirrorStepCodec {
           .setProgress(writeProgress(begin.progress()));
     } else if (step instanceof MirrorStep.SetNames set) {
       to.getSetNamesBuilder().addAllNames(writeNames(set.names()));
+    } else if (step instanceof MirrorStep.ForgetNames forget) {
+      to.getForgetNamesBuilder()
+          .setFeed(FeedCodec.write(forget.feed()))
+          .addAllNames(forget.names());
     } else {
       to.setPromoteWithForce(((MirrorStep.Promote) step).force());
     }
@@ -156,6 +160,15 @@ public final class MirrorStepCodec {
               readNames(from.getBegin().getNamesList()),
               readProgress(from.getBegin().getProgress()));
       case SET_NAMES -> new MirrorStep.SetNames(readNames(from.getSetNames().getNamesList()));
+      case FORGET_NAMES ->
+          new MirrorStep.ForgetNames(
+              FeedCodec.read(from.getForgetNames().getFeed()),
+              FieldChecks.list(
+                  0,
+                  Limits.PAGE_MAX,
+                  "transaction names",
+                  from.getForgetNames().getNamesList(),
+                  TransactionCodec::name));
       case PROMOTE_WITH_FORCE -> new MirrorStep.Promote(from.getPromoteWithForce());
       case STEP_NOT_SET ->
           throw new IllegalArgumentException(

@@ -48,6 +48,8 @@ public final class MirrorChecks {
       return problemWith(begin.names());
     } else if (step instanceof MirrorStep.SetNames set) {
       return problemWith(set.names());
+    } else if (step instanceof MirrorStep.ForgetNames forget) {
+      return problemWith(forget.names().stream().map(each -> new NamedCommit(each, 1)).toList());
     }
     return step instanceof MirrorStep.Trim trim && trim.offset() > OFFSET_MAX
         ? "no file has the offset " + trim.offset()

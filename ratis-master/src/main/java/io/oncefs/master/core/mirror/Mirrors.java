@@ -140,6 +140,10 @@ public final class Mirrors {
       checkNames(row, set.names());
       transactions.setLastCommits(
           set.names(), new MirrorIndex.Enclosing(directory(change).id(), row), now);
+    } else if (step instanceof MirrorStep.ForgetNames forget) {
+      FormerSource former = new FormerSource(namespace.tables()::table, forget.feed());
+      transactions.forget(
+          forget.names(), each -> each.id() < row.id() && former.hasPartOf(each), now);
     } else {
       MirroredTree tree = new MirroredTree(context, change, row, now);
       tree.apply(step);

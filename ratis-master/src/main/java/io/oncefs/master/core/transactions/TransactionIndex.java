@@ -158,6 +158,10 @@ public final class TransactionIndex {
     return new MasterReply.Transactions(page, 0);
   }
 
+  List<TransactionRow> allUndecided() {
+    return undecidedIds(0, Limits.TRANSACTIONS_UNDECIDED_MAX).stream().map(this::existing).toList();
+  }
+
   private List<Long> undecidedIds(long startAfter, int max) {
     return Scans.keys(rows.rows(TransactionTables.UNDECIDED).scan(startAfter + 1, null), max);
   }

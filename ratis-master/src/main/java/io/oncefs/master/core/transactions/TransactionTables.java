@@ -56,7 +56,7 @@ final class TransactionTables {
               Numbered::sequence),
           Keys.NUMBER);
 
-  /** The last committed transaction of each name. These rows are never removed. */
+  /** The last committed transaction of each name. Only a failback removes such a row. */
   static final TableSpec<String, TransactionRow> LAST_COMMITS =
       new TableSpec<>("transaction-names", KeyCodecs.text(), FileRowCodecs.TRANSACTION);
 
@@ -116,6 +116,10 @@ final class TransactionTables {
   void putLastCommit(TransactionRow row) {
     tables.table(LAST_COMMITS).put(row.status().name(), row);
     tables.table(UNCOMMITTED).delete(new Numbered(row.status().name(), row.status().sequence()));
+  }
+
+  void removeLastCommit(String name) {
+    tables.table(LAST_COMMITS).delete(name);
   }
 
   /** Replaces what is known about the aborted sequences of a name, after one and up to a commit. */

@@ -50,6 +50,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -514,6 +515,24 @@ public final class Transactions {
       MirrorRow.Pending pending = mirror.row().pending();
       events.namesMirrored(
           mirror.directory(), recorded, pending == null ? 0 : pending.transaction());
+    }
+  }
+
+  /**
+   * Discards transactions that a failover has lost, so that their sequences can run again: the last
+   * commits of these names, and undecided transactions of any name.
+   */
+  public void forget(List<String> names, Predicate<TransactionStatus> isLost, Stamp now) {
+    for (TransactionRow each : index.allUndecided()) {
+      if (!each.status().name().isEmpty() && isLost.test(each.status())) {
+        abort(each, State.FENCED, now);
+      }
+    }
+    for (String name : names) {
+      TransactionRow last = index.lastCommit(name);
+      if (last != null && isLost.test(last.status())) {
+        tables.removeLastCommit(name);
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import static io.oncefs.wire.Loopback.LONG_NANOS;
 import static io.oncefs.wire.Loopback.await;
 import static io.oncefs.wire.Loopback.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ChunkId;
@@ -209,7 +210,13 @@ class MasterTransportTest {
     Outcome<MasterReply> last = await(outcomes.get(Limits.MASTER_CALLS_MAX));
     assertEquals(CallFailure.UNREACHABLE, last.failure());
 
-    eventually().until(() -> held.size() == Limits.MASTER_CALLS_MAX);
+    MasterRequest seal =
+        new MasterRequest.SealChunk(
+            new ChunkId(1), MasterRequest.SealReason.PRIMARY_UNREACHABLE, null, true);
+    CompletableFuture<Outcome<MasterReply>> sealed = loopback.ask(port, seal, LONG_NANOS);
+    eventually().until(() -> sealed.isDone() || held.size() > Limits.MASTER_CALLS_MAX);
+    assertFalse(sealed.isDone(), "a seal has room of its own");
+    eventually().until(() -> held.size() == Limits.MASTER_CALLS_MAX + 1);
     held.forEach(answer -> answer.accept(new NotLeader(null)));
     assertEquals(new NotLeader(null), await(outcomes.get(0)).reply());
   }

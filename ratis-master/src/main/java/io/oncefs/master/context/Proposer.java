@@ -80,7 +80,7 @@ public final class Proposer {
     Stamp stamp = new Stamp(clock.wallMillis(), current.clusterTimeMillis(startNanos));
     byte[] entry = EntryCodec.encode(new LogEntry(stamp, command));
     var unused =
-        log.submit(entry)
+        log.submit(entry, priorityOf(command))
             .whenComplete(
                 (outcome, failure) ->
                     loop.execute(
@@ -88,6 +88,19 @@ public final class Proposer {
                           metrics.logged(command, clock.nanos() - startNanos, failure == null);
                           answer.accept(answer(outcome, failure));
                         }));
+  }
+
+  static CommandLog.Priority priorityOf(Command command) {
+    if (command instanceof Command.Seal) {
+      return CommandLog.Priority.SEAL;
+    }
+    return command instanceof Command.Change
+            || command instanceof Command.PublishFile
+            || command instanceof Command.CommitRound
+            || command instanceof Command.OpenTail
+            || command instanceof Command.PlanChunk
+        ? CommandLog.Priority.CLIENT
+        : CommandLog.Priority.SERVER;
   }
 
   /**

@@ -10,6 +10,19 @@ import org.jspecify.annotations.Nullable;
  * log again, but must not do long work. Futures fail with an unwrapped {@link LogException}.
  */
 public interface CommandLog extends AutoCloseable {
+  /** Says which commands get room first while the log is overloaded. */
+  enum Priority {
+    /** A client's command, which is refused while the queue is three quarters full. */
+    CLIENT,
+    /** A command with which the servers maintain the cluster. It may fill the queue. */
+    SERVER,
+    /**
+     * A seal, which is never refused for lack of room and overtakes the others. Each open chunk has
+     * at most one pending, which bounds them.
+     */
+    SEAL
+  }
+
   /**
    * Logs a command, and completes with the result of {@link CommandApplier#apply} once a majority
    * holds the command and this node has applied it. The log does not detect duplicates, so a
@@ -19,6 +32,14 @@ public interface CommandLog extends AutoCloseable {
    * logged, with {@link SubmitOutcomeUnknown} if it may have been, or with {@link CommandTooLarge}.
    */
   CompletableFuture<byte[]> submit(byte[] command);
+
+  /**
+   * Like {@link #submit(byte[])}, whose priority is {@code SERVER}. A log without a queue ignores
+   * it.
+   */
+  default CompletableFuture<byte[]> submit(byte[] command, Priority priority) {
+    return submit(command);
+  }
 
   /**
    * Completes when the tables of this node hold everything that was committed, by any leader,

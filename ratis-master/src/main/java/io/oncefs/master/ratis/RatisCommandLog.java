@@ -3,6 +3,7 @@ package io.oncefs.master.ratis;
 import io.oncefs.common.Id128;
 import io.oncefs.master.log.CommandApplier;
 import io.oncefs.master.log.CommandLog;
+import io.oncefs.master.log.CommandLog.Priority;
 import io.oncefs.master.log.CommandTooLarge;
 import io.oncefs.master.log.LeaderInfo;
 import io.oncefs.master.log.LeadershipListener;
@@ -293,6 +294,11 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
 
   @Override
   public CompletableFuture<byte[]> submit(byte[] command) {
+    return submit(command, Priority.SERVER);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> submit(byte[] command, Priority priority) {
     int limit = config.sizes().commandBytesMax();
     if (command.length > limit) {
       return CompletableFuture.failedFuture(new CommandTooLarge(command.length, limit));
@@ -310,7 +316,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     if (!diskSpace.hasReserve()) {
       return CompletableFuture.failedFuture(new LogUnavailable(diskSpace.problem(), null));
     }
-    CompletableFuture<byte[]> answer = submissions.add(command);
+    CompletableFuture<byte[]> answer = submissions.add(command, priority);
     entries.sendNext();
     return answer;
   }

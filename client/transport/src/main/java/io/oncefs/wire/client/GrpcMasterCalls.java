@@ -21,7 +21,8 @@ import java.util.function.Function;
  * Sends requests to masters over gRPC. It uses one stream per master, because a gRPC call costs
  * several times as much as a message. Replies are delivered on a network thread, and failures on
  * the network's loop, but neither inside {@link #call}. Beyond {@link Limits#MASTER_CALLS_MAX}
- * pending calls at one address, a call fails as unreachable without being sent.
+ * pending calls at one address, a call fails as unreachable without being sent. Seals have a stream
+ * and a limit of their own, so that other calls cannot use up their room.
  */
 public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
   private static final long TIMEOUT_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
@@ -78,8 +79,9 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
     long deadline = network.host().clock().nanos() + Math.min(timeoutNanos, TIMEOUT_NANOS_MAX);
     CallListener<MasterReply> receiver =
         network.credentials().connectsWithTls() ? unwrapping(request, listener) : listener;
+    String stream = request instanceof MasterRequest.SealChunk ? address + " seals" : address;
     streams.send(
-        address, address, address, new PendingCall<>(id, message, bytes, deadline, receiver));
+        stream, address, address, new PendingCall<>(id, message, bytes, deadline, receiver));
   }
 
   private CallListener<MasterReply> unwrapping(

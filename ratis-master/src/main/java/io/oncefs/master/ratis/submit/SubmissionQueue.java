@@ -1,5 +1,6 @@
 package io.oncefs.master.ratis.submit;
 
+import io.oncefs.master.log.CommandLog.Priority;
 import io.oncefs.master.log.LogException;
 import io.oncefs.master.log.LogUnavailable;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
@@ -34,6 +35,7 @@ public final class SubmissionQueue {
   private final int commandsMax;
   private final long bytesMax;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private final Queue<Waiting> seals = new ArrayDeque<>();
   private @Nullable Submission inFlight;
   private long bytes;
   private long sentNanos;
@@ -47,7 +49,7 @@ public final class SubmissionQueue {
   /**
    * @param entryBytesMax the size limit of a batch; a single command may be larger
    * @param commandsMax the most commands that are queued or in flight; further ones are refused as
-   *     unavailable
+   *     unavailable, as their {@link Priority} says
    * @param bytesMax the size limit of those commands together
    */
   public SubmissionQueue(int entryBytesMax, int commandsMax, long bytesMax) {
@@ -57,12 +59,12 @@ public final class SubmissionQueue {
   }
 
   /** Queues a command. {@link #next} decides when it is sent. */
-  public CompletableFuture<byte[]> add(byte[] command) {
+  public CompletableFuture<byte[]> add(byte[] command, Priority priority) {
     synchronized (this) {
-      String refusal = refusal(command);
+      String refusal = refusal(command, priority);
       if (refusal == null) {
         Waiting taken = new Waiting(command.clone());
-        waiting.add(taken);
+        (priority == Priority.SEAL ? seals : waiting).add(taken);
         bytes += command.length;
         return taken.answer();
       }
@@ -70,13 +72,28 @@ public final class SubmissionQueue {
     }
   }
 
-  private @Nullable String refusal(byte[] command) {
+  private @Nullable String refusal(byte[] command, Priority priority) {
     if (abandoned) {
       return "the log is closed";
+    } else if (priority == Priority.SEAL) {
+      return null;
     }
-    return count() >= commandsMax || bytes + command.length > bytesMax
-        ? "too many commands are pending"
+    int reserve = priority == Priority.CLIENT ? 1 : 0;
+    // The reserve must not exclude the largest command from an empty queue.
+    boolean full =
+        count() >= commandsMax - reserve * (commandsMax / 4)
+            || bytes + command.length > bytesMax - (bytes == 0 ? 0 : reserve * (bytesMax / 4));
+    return full
+        ? "the leader is overloaded: " + count() + " changes are waiting for its log"
         : null;
+  }
+
+  private @Nullable Waiting peek() {
+    return seals.isEmpty() ? waiting.peek() : seals.peek();
+  }
+
+  private int unsent() {
+    return seals.size() + waiting.size();
   }
 
   /**
@@ -84,21 +101,21 @@ public final class SubmissionQueue {
    * the queue is lingering for more commands, for as long as {@link #end} said.
    */
   synchronized @Nullable Submission next(long nowNanos, LongSupplier callIds) {
-    if (inFlight != null || waiting.isEmpty() || isLingering(nowNanos)) {
+    if (inFlight != null || unsent() == 0 || isLingering(nowNanos)) {
       return null;
     }
     expectedCommands = 0;
     sentNanos = nowNanos;
     List<Waiting> taken = new ArrayList<>();
     int batchBytes = 0;
-    Waiting first = waiting.peek();
+    Waiting first = peek();
     while (first != null
         && taken.size() < COMMANDS_PER_ENTRY_MAX
         && (taken.isEmpty()
             || batchBytes + CommandBatch.costOf(first.command()) <= entryBytesMax)) {
       batchBytes += CommandBatch.costOf(first.command());
-      taken.add(waiting.remove());
-      first = waiting.peek();
+      taken.add((seals.isEmpty() ? waiting : seals).remove());
+      first = peek();
     }
     Submission submission = new Submission(callIds.getAsLong(), taken);
     inFlight = submission;
@@ -106,14 +123,12 @@ public final class SubmissionQueue {
   }
 
   private boolean isLingering(long nowNanos) {
-    return waiting.size() < expectedCommands
-        && bytes < entryBytesMax
-        && lingerUntilNanos - nowNanos > 0;
+    return unsent() < expectedCommands && bytes < entryBytesMax && lingerUntilNanos - nowNanos > 0;
   }
 
   synchronized int count() {
     Submission sent = inFlight;
-    return waiting.size() + (sent == null ? 0 : sent.size());
+    return unsent() + (sent == null ? 0 : sent.size());
   }
 
   /** Records that Ratis is about to append the entry to the log. */
@@ -137,7 +152,7 @@ public final class SubmissionQueue {
     inFlight = null;
     bytes -= submission.commandBytes();
     long lingerNanos = Math.min((nowNanos - sentNanos) / LINGER_DIVISOR, LINGER_NANOS_MAX);
-    expectedCommands = Math.min(submission.size() + waiting.size(), COMMANDS_PER_ENTRY_MAX);
+    expectedCommands = Math.min(submission.size() + unsent(), COMMANDS_PER_ENTRY_MAX);
     lingerUntilNanos = nowNanos + lingerNanos;
     return expectedCommands > 1 && isLingering(nowNanos) ? lingerNanos : 0;
   }
@@ -150,7 +165,9 @@ public final class SubmissionQueue {
       abandoned = true;
       sent = inFlight;
       inFlight = null;
-      unsent = List.copyOf(waiting);
+      unsent = new ArrayList<>(seals);
+      unsent.addAll(waiting);
+      seals.clear();
       waiting.clear();
     }
     LogException closed = new SubmitOutcomeUnknown("the log was closed", null);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.InvariantBroken;
+import io.oncefs.master.log.CommandLog.Priority;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.runtime.sim.FailOnFault;
@@ -50,7 +51,8 @@ class EntrySenderTest {
           (what, cause) -> faults.add(cause));
 
   private CompletableFuture<byte[]> submit(int command) {
-    CompletableFuture<byte[]> answer = submissions.add(new byte[] {(byte) command});
+    CompletableFuture<byte[]> answer =
+        submissions.add(new byte[] {(byte) command}, Priority.SERVER);
     sender.sendNext();
     return answer;
   }

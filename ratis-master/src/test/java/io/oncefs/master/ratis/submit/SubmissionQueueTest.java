@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
+import io.oncefs.master.log.CommandLog.Priority;
 import io.oncefs.master.ratis.storage.RaftSizes;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ class SubmissionQueueTest {
   }
 
   private CompletableFuture<byte[]> add(byte[] command) {
-    return submissions.add(command);
+    return submissions.add(command, Priority.SERVER);
   }
 
   @Test
@@ -76,11 +77,11 @@ class SubmissionQueueTest {
 
   @Test
   void batchesCommandsThatArriveWhileAnEntryIsInFlight() {
-    CompletableFuture<byte[]> first = submissions.add(new byte[] {1});
+    CompletableFuture<byte[]> first = submissions.add(new byte[] {1}, Priority.SERVER);
     Submission alone = next();
     assertArrayEquals(new byte[] {1}, alone.entry());
-    CompletableFuture<byte[]> second = submissions.add(new byte[] {2});
-    CompletableFuture<byte[]> third = submissions.add(new byte[] {3});
+    CompletableFuture<byte[]> second = submissions.add(new byte[] {2}, Priority.SERVER);
+    CompletableFuture<byte[]> third = submissions.add(new byte[] {3}, Priority.SERVER);
     assertNull(submissions.next(nowNanos, calls::incrementAndGet));
     assertEquals(3, submissions.count());
 
@@ -167,13 +168,13 @@ class SubmissionQueueTest {
 
   @Test
   void abandonAllFailsPendingAndLaterCommands() {
-    CompletableFuture<byte[]> sent = submissions.add(new byte[] {1});
+    CompletableFuture<byte[]> sent = submissions.add(new byte[] {1}, Priority.SERVER);
     next();
-    CompletableFuture<byte[]> waits = submissions.add(new byte[] {2});
+    CompletableFuture<byte[]> waits = submissions.add(new byte[] {2}, Priority.SERVER);
     submissions.abandonAll();
     assertTrue(sent.isCompletedExceptionally());
     assertTrue(waits.isCompletedExceptionally());
-    assertTrue(submissions.add(new byte[] {3}).isCompletedExceptionally());
+    assertTrue(submissions.add(new byte[] {3}, Priority.SERVER).isCompletedExceptionally());
     assertNull(submissions.next(nowNanos, calls::incrementAndGet));
   }
 
@@ -192,8 +193,8 @@ class SubmissionQueueTest {
 
   @Test
   void aReplyWithMissingResultsFailsAllCommands() {
-    CompletableFuture<byte[]> first = submissions.add(new byte[] {1});
-    CompletableFuture<byte[]> second = submissions.add(new byte[] {2});
+    CompletableFuture<byte[]> first = submissions.add(new byte[] {1}, Priority.SERVER);
+    CompletableFuture<byte[]> second = submissions.add(new byte[] {2}, Priority.SERVER);
     next().answer(List.of());
     assertTrue(first.isCompletedExceptionally(), "nothing says that this is its answer");
     assertTrue(second.isCompletedExceptionally());
@@ -215,5 +216,24 @@ class SubmissionQueueTest {
   void aTornBundleStopsTheMaster() {
     assertThrows(InvariantBroken.class, () -> CommandBatch.read(new byte[] {0, 0, 0, 0, 9, 1}));
     assertThrows(InvariantBroken.class, () -> CommandBatch.read(new byte[] {0, 0, 0}));
+  }
+
+  @Test
+  void clientsLeaveRoomForServersAndSealsAlwaysHaveRoomAndGoFirst() {
+    for (int i = 0; i < COMMANDS_MAX; i++) {
+      assertEquals(i >= 6, submissions.add(new byte[] {1}, Priority.CLIENT).isDone());
+    }
+    add(2);
+    assertTrue(add(new byte[] {1}).isCompletedExceptionally());
+    assertFalse(submissions.add(new byte[] {2}, Priority.SEAL).isDone());
+    assertEquals(2, CommandBatch.read(next().entry()).get(0)[0]);
+  }
+
+  @Test
+  void clientsLeaveBytesForServers() {
+    assertFalse(submissions.add(new byte[700], Priority.CLIENT).isDone());
+    assertTrue(submissions.add(new byte[100], Priority.CLIENT).isCompletedExceptionally());
+    assertFalse(add(new byte[300]).isDone());
+    assertFalse(submissions.add(new byte[100], Priority.SEAL).isDone());
   }
 }

@@ -52,6 +52,9 @@ final class FakeMaster implements MasterService {
   long lastChunk;
   int replication = 3;
 
+  /** How long it takes to answer a heartbeat. */
+  long heartbeatNanos;
+
   /** Whether it accepts registrations. Otherwise it does not answer them. */
   boolean registers = true;
 
@@ -69,7 +72,12 @@ final class FakeMaster implements MasterService {
         answer.accept(new MasterReply.Registered(register.generation()));
       }
     } else if (request instanceof Heartbeat heartbeat) {
-      answer.accept(heartbeat(heartbeat));
+      MasterReply reply = heartbeat(heartbeat);
+      if (heartbeatNanos == 0) {
+        answer.accept(reply);
+      } else {
+        scheduler.after(heartbeatNanos, () -> answer.accept(reply));
+      }
     } else if (request instanceof DescribeChunk describe) {
       Chunk chunk = chunks.get(describe.chunk());
       answer.accept(

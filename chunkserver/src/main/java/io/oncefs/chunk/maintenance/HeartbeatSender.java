@@ -5,13 +5,17 @@ import io.oncefs.chunk.store.StoreFailed;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
 import io.oncefs.protocol.MasterRequest.Heartbeat;
+import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HeartbeatSender {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
+  private static final long SLOW_TIMEOUT_NANOS = 16 * TIMEOUT_NANOS;
 
   /** A longer write means that the disk hangs. Appends have moved to other servers by then. */
   private static final long HANGING_NANOS = 30_000_000_000L;
@@ -43,6 +48,10 @@ public final class HeartbeatSender {
   private final Registration registration;
   private final SealApplier sealApplier;
   private final long periodNanos;
+
+  /** When the newest heartbeat that each master has answered was sent. */
+  private final Map<String, Long> answered = new HashMap<>();
+
   private boolean hanging;
 
   /**
@@ -74,13 +83,17 @@ public final class HeartbeatSender {
 
   /** Starts a separate heartbeat for each master, so that a slow one delays no other. */
   public void start(List<String> masters) {
-    masters.forEach(each -> loop.execute(() -> beat(each)));
+    masters.forEach(each -> loop.execute(() -> beat(each, false)));
   }
 
-  private void beat(String master) {
+  /**
+   * @param slow whether the master's last answer was late or missing. The heartbeat then stays
+   *     pending beyond its timeout, without delaying the next one.
+   */
+  private void beat(String master, boolean slow) {
     long sent = clock.nanos();
     if (isDiskHanging()) {
-      beatLater(master, sent);
+      beatLater(master, sent, slow);
       return;
     }
     Heartbeat heartbeat;
@@ -99,13 +112,29 @@ public final class HeartbeatSender {
       host.faults().fatal("cannot read the store's disk usage", failed);
       return;
     }
+    boolean[] continued = {false};
+    Consumer<Boolean> next =
+        late -> {
+          if (!continued[0]) {
+            continued[0] = true;
+            beatLater(master, sent, late);
+          }
+        };
+    if (slow) {
+      loop.after(TIMEOUT_NANOS, () -> next.accept(true));
+    }
     calls.call(
         master,
         heartbeat,
-        TIMEOUT_NANOS,
+        slow ? SLOW_TIMEOUT_NANOS : TIMEOUT_NANOS,
         CallListener.of(
-            reply -> loop.execute(() -> onReply(master, sent, reply)),
-            (failure, detail) -> loop.execute(() -> beatLater(master, sent))));
+            reply ->
+                loop.execute(
+                    () -> {
+                      next.accept(false);
+                      onReply(master, sent, reply);
+                    }),
+            (failure, detail) -> loop.execute(() -> next.accept(failure == CallFailure.TIMEOUT))));
   }
 
   private boolean isDiskHanging() {
@@ -123,13 +152,17 @@ public final class HeartbeatSender {
     return hanging;
   }
 
-  private void beatLater(String master, long sentNanos) {
+  private void beatLater(String master, long sentNanos, boolean slow) {
     long wait = Math.max(periodNanos / 10, sentNanos + periodNanos - clock.nanos());
-    loop.after(wait, () -> beat(master));
+    loop.after(wait, () -> beat(master, slow));
   }
 
   private void onReply(String master, long sentNanos, MasterReply reply) {
-    beatLater(master, sentNanos);
+    Long newest = answered.get(master);
+    if (newest != null && newest - sentNanos > 0) {
+      return;
+    }
+    answered.put(master, sentNanos);
     if (reply instanceof MasterReply.Failed failed) {
       if (failed.code() == MasterReply.Failed.Code.WRONG_CLUSTER) {
         membership.rejected(failed.message());

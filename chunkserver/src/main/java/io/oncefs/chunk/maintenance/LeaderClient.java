@@ -1,10 +1,12 @@
 package io.oncefs.chunk.maintenance;
 
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.EventLoop;
@@ -12,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to the leading master, and retries until the answer is final. A request may be
@@ -92,6 +95,11 @@ public final class LeaderClient {
     private long pauseNanos = PAUSE_MIN_NANOS;
     private String target = leader;
 
+    /** Applies to a master that is known to lead. Any other is as likely to be dead as slow. */
+    private final AttemptTimeout timeout = new AttemptTimeout();
+
+    private @Nullable String named = masters.size() == 1 ? leader : null;
+
     Call(MasterRequest request, Consumer<MasterReply> answer) {
       this.request = request;
       this.answer = answer;
@@ -107,10 +115,17 @@ public final class LeaderClient {
       calls.call(
           target,
           request,
-          CALL_TIMEOUT_NANOS,
+          target.equals(named) ? timeout.nanos(CALL_TIMEOUT_NANOS) : CALL_TIMEOUT_NANOS,
           CallListener.of(
               reply -> onDone(() -> onReply(reply)),
-              (failure, detail) -> onDone(this::retryElsewhere)));
+              (failure, detail) -> onDone(() -> onFailure(failure))));
+    }
+
+    private void onFailure(CallFailure failure) {
+      if (failure == CallFailure.TIMEOUT && target.equals(named)) {
+        timeout.onTimeout();
+      }
+      retryElsewhere();
     }
 
     private void onDone(Runnable then) {
@@ -127,6 +142,7 @@ public final class LeaderClient {
 
     private void onReply(MasterReply reply) {
       if (reply instanceof MasterReply.NotLeader notLeader) {
+        named = notLeader.leaderAddress();
         if (notLeader.leaderAddress() != null && !notLeader.leaderAddress().equals(target)) {
           leader = notLeader.leaderAddress();
           retry();

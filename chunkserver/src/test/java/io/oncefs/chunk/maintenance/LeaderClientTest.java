@@ -40,11 +40,15 @@ class LeaderClientTest {
       new LeaderClient(
           host.newLoop("control"),
           (master, request, timeoutNanos, listener) ->
-              calls.add(new Call(master, request, listener)),
+              calls.add(new Call(master, request, timeoutNanos, listener)),
           List.of("first", "second", "third"));
 
   /** A call to a master that waits for the test to answer it. */
-  private record Call(String master, MasterRequest request, CallListener<MasterReply> listener) {}
+  private record Call(
+      String master,
+      MasterRequest request,
+      long timeoutNanos,
+      CallListener<MasterReply> listener) {}
 
   private void ask(MasterRequest request) {
     leader.ask(request, replies::add);
@@ -97,6 +101,23 @@ class LeaderClientTest {
     failCall("second", CallFailure.TIMEOUT);
     answer("third", new Noted());
     assertEquals(List.of(new Noted()), replies);
+  }
+
+  @Test
+  void waitsLongerForALeaderThatTheOthersKeepNaming() {
+    List<Long> seconds = new ArrayList<>();
+    ask(ANY);
+    while (seconds.size() < 5) {
+      Call call = calls.element();
+      if (call.master().equals("first")) {
+        seconds.add(TimeUnit.NANOSECONDS.toSeconds(call.timeoutNanos()));
+        failCall("first", CallFailure.TIMEOUT);
+      } else {
+        assertEquals(TimeUnit.SECONDS.toNanos(3), call.timeoutNanos());
+        answer(call.master(), new NotLeader("first"));
+      }
+    }
+    assertEquals(List.of(3L, 3L, 3L, 6L, 12L), seconds);
   }
 
   @Test

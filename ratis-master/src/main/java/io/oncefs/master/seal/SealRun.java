@@ -1,5 +1,6 @@
 package io.oncefs.master.seal;
 
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.context.ProposalResult;
@@ -20,7 +21,9 @@ import io.oncefs.protocol.rpc.CallListener;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +51,7 @@ final class SealRun {
   private final Sealer sealer;
   private final SealCoordinator coordinator;
   private final Queue<Waiter> waiters = new ArrayDeque<>();
+  private final Map<StoreId, AttemptTimeout> timeouts = new HashMap<>();
   private final UncommittedPartsFinder uncommitted = new UncommittedPartsFinder();
   private List<StoreId> unasked = List.of();
   private boolean started;
@@ -209,11 +213,12 @@ final class SealRun {
       Consumer<ChunkReply.Fenced> onFenced,
       Consumer<@Nullable CallFailure> onFailure) {
     StoreId store = replica.store();
+    AttemptTimeout timeout = timeouts.computeIfAbsent(store, first -> new AttemptTimeout());
     sealer.call(
         this,
         sealer.context().locate(replica).destination(),
         new ChunkRequest.Fence(row.id()),
-        FENCE_TIMEOUT_NANOS,
+        timeout.nanos(FENCE_TIMEOUT_NANOS),
         CallListener.of(
             reply -> {
               if (reply instanceof ChunkReply.Fenced fenced) {
@@ -226,6 +231,9 @@ final class SealRun {
               }
             },
             (failure, detail) -> {
+              if (failure == CallFailure.TIMEOUT) {
+                timeout.onTimeout();
+              }
               suspect(store, failure + " " + detail);
               onFailure.accept(failure);
             }));

@@ -45,6 +45,9 @@ public final class FakeServers implements ChunkCalls {
   /** The tiers that every chunkserver has credentials for. */
   List<String> tierCredentials = List.of();
 
+  /** A fence with a shorter timeout than this gets no answer. */
+  long fenceNanos;
+
   private final Map<StoreId, TreeMap<ChunkId, Long>> held = new HashMap<>();
   private final Set<ChunkId> open = new HashSet<>();
   private final Map<ChunkId, Fragment> fragments = new HashMap<>();
@@ -187,6 +190,10 @@ public final class FakeServers implements ChunkCalls {
   @Override
   public void call(
       Destination to, ChunkRequest request, long timeoutNanos, CallListener<ChunkReply> listener) {
+    if (request instanceof ChunkRequest.Fence && timeoutNanos < fenceNanos) {
+      scheduler.after(timeoutNanos, () -> listener.onFailure(CallFailure.TIMEOUT, "slow"));
+      return;
+    }
     StoreId store = to.store();
     if (!generations.containsKey(store)) {
       scheduler.after(HOP_NANOS, () -> listener.onFailure(CallFailure.UNREACHABLE, to.address()));

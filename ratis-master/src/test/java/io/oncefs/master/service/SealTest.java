@@ -68,6 +68,15 @@ class SealTest {
   }
 
   @Test
+  void slowReplicasGetToAnswerTheirFences() {
+    ChunkInfo tail = cluster.tailAt("/f", 7);
+    cluster.servers.fenceNanos = 2_500_000_000L;
+    cluster.seal(tail, SealReason.REPLICA_SILENT, false);
+    cluster.advance(8_000);
+    assertEquals(at(7), cluster.describe(tail).sealedAt());
+  }
+
+  @Test
   void aWaitingWriterGetsTheNextTailWithAnotherPrimary() {
     ChunkInfo tail = cluster.tailAt("/f", 7);
     SealDecided decided = decided(cluster.seal(tail, SealReason.PRIMARY_UNREACHABLE, true));

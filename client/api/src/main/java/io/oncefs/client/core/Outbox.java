@@ -1,6 +1,7 @@
 package io.oncefs.client.core;
 
 import io.oncefs.client.core.WriterEffect.Send;
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkRequest.Append;
@@ -24,6 +25,15 @@ final class Outbox<T> {
   private final DirectWrite<T> directWrite;
   private final List<WriterEffect<T>> effects;
   private long lastReplyNanos;
+
+  /** Keeps requests pending for longer after each silence, so that a late reply can arrive. */
+  private final AttemptTimeout timeout = new AttemptTimeout();
+
+  /** How long the last reply took, if it or one just before it came late; otherwise 0. */
+  private long lateNanos;
+
+  /** The newest request that has a reply. An older one says nothing about the present primary. */
+  private long lastAnswered;
 
   Outbox(
       WriterId writer,
@@ -49,7 +59,7 @@ final class Outbox<T> {
     if (!window.hasInFlight()) {
       lastReplyNanos = nowNanos;
     }
-    for (SentRequest<T> next = next(); next != null; next = next()) {
+    for (SentRequest<T> next = next(nowNanos); next != null; next = next(nowNanos)) {
       List<AppendRecord> records = new ArrayList<>(next.records().size());
       next.records().forEach(each -> records.add(each.record()));
       PendingRecord<T> first = next.first();
@@ -64,23 +74,41 @@ final class Outbox<T> {
               acked,
               directWrite.wantsGrant(nowNanos),
               null);
-      long timeout = Math.min(2 * silenceTimeoutNanos(), first.deadlineNanos() - nowNanos);
-      if (!directWrite.isGranted() || !directWrite.trySend(next, append, to.primary(), timeout)) {
-        effects.add(new Send<>(next.number(), to.primary(), append, timeout));
+      long timeoutNanos =
+          Math.min(timeout.nanos(2 * silenceTimeoutNanos()), first.deadlineNanos() - nowNanos);
+      if (!directWrite.isGranted()
+          || !directWrite.trySend(next, append, to.primary(), timeoutNanos)) {
+        effects.add(new Send<>(next.number(), to.primary(), append, timeoutNanos));
       }
     }
   }
 
-  private @Nullable SentRequest<T> next() {
+  private @Nullable SentRequest<T> next(long nowNanos) {
     boolean holdBack =
         directWrite.isInFlight()
             || (window.hasInFlight() && tailCapacity.isFilledBy(window.inFlightBytes()));
-    return holdBack ? null : window.next();
+    return holdBack ? null : window.next(nowNanos);
   }
 
-  /** Restarts the silence timeout. */
-  void onReply(long nowNanos) {
+  /**
+   * Restarts the silence timeout. A late reply shows that its primary was slow rather than dead, so
+   * the next one gets twice its time. Otherwise every append would have its chunk sealed.
+   */
+  void onReply(SentRequest<T> request, long nowNanos) {
     lastReplyNanos = nowNanos;
+    if (request.number() > lastAnswered) {
+      lastAnswered = request.number();
+      long tookNanos = nowNanos - request.sentNanos();
+      boolean givenUp = !window.isCurrent(request) && tookNanos > settings.silenceNanos();
+      lateNanos =
+          givenUp || (lateNanos > 0 && tookNanos > settings.silenceNanos() / 2) ? tookNanos : 0;
+      timeout.reset();
+    }
+  }
+
+  /** Notes that the requests in flight are about to be given up. */
+  void onSilence() {
+    timeout.onTimeout();
   }
 
   /**
@@ -91,6 +119,7 @@ final class Outbox<T> {
   }
 
   private long silenceTimeoutNanos() {
-    return settings.silenceNanos() + window.inFlightBytes() * NANOS_PER_BYTE_IN_FLIGHT;
+    return Math.max(settings.silenceNanos(), 2 * lateNanos)
+        + window.inFlightBytes() * NANOS_PER_BYTE_IN_FLIGHT;
   }
 }

@@ -127,7 +127,7 @@ final class SendWindow<T> {
   }
 
   /** Takes the next request to send, or returns null if none is due. */
-  @Nullable SentRequest<T> next() {
+  @Nullable SentRequest<T> next(long nowNanos) {
     dropSettled();
     if (waiting.isEmpty() || !mayOpenRequest()) {
       return null;
@@ -149,7 +149,8 @@ final class SendWindow<T> {
       each = waiting.peek();
     }
     lastNumber++;
-    SentRequest<T> request = new SentRequest<>(lastNumber, round, List.copyOf(group), size, bytes);
+    SentRequest<T> request =
+        new SentRequest<>(lastNumber, round, List.copyOf(group), size, bytes, nowNanos);
     unanswered.put(request.number(), request);
     inFlight++;
     inFlightSize += size;

@@ -10,7 +10,12 @@ import java.util.List;
  * @param size the sum of {@link WriterSession#sizeOf} over the records
  */
 record SentRequest<T>(
-    long number, long round, List<PendingRecord<T>> records, long size, long bytes) {
+    long number,
+    long round,
+    List<PendingRecord<T>> records,
+    long size,
+    long bytes,
+    long sentNanos) {
   PendingRecord<T> first() {
     return records.get(0);
   }

@@ -4,6 +4,7 @@ import io.oncefs.client.core.Failure.Kind;
 import io.oncefs.client.core.WriterEffect.NeedTail;
 import io.oncefs.client.core.WriterEffect.Send;
 import io.oncefs.client.core.WriterEffect.Stalled;
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.InvariantBroken;
@@ -54,6 +55,7 @@ public final class WriterSession<T> {
   private final RetryPolicy retryPolicy;
   private final TailCapacity tailCapacity = new TailCapacity();
   private final TailLookup tailLookup = new TailLookup();
+  private final AttemptTimeout lookupTimeout = new AttemptTimeout();
   private final List<WriterEffect<T>> effects = new ArrayList<>();
   private final SessionTerminator<T> terminator;
   private final OutcomeNotifier<T> outcomes;
@@ -163,6 +165,7 @@ public final class WriterSession<T> {
     }
     tail = found;
     tailLookup.onSuccess();
+    lookupTimeout.reset();
     pendingLookupId = 0;
     retryPolicy.onTail(same, nowNanos);
   }
@@ -173,6 +176,7 @@ public final class WriterSession<T> {
       return;
     }
     lastProblem = failure.message();
+    lookupTimeout.onTimeout();
     switch (failure.kind()) {
       case UNAVAILABLE, STALE, DEADLINE_EXCEEDED ->
           tailLookup.onFailure(nowNanos + retryPolicy.tailPauseNanos());
@@ -208,7 +212,7 @@ public final class WriterSession<T> {
     if (request == null || stopped != null) {
       return;
     }
-    outbox.onReply(nowNanos);
+    outbox.onReply(request, nowNanos);
     if (reply instanceof Appended appended) {
       onAppended(request, appended, nowNanos);
     } else if (reply instanceof Refused refused) {
@@ -313,6 +317,7 @@ public final class WriterSession<T> {
 
   private void advance(PendingRecord<T> first, long nowNanos) {
     if (outbox.silenceDeadlineNanos() <= nowNanos) {
+      outbox.onSilence();
       retryAll(RetryCause.SILENT, "the primary did not respond in time", nowNanos);
     }
     if (tail == null && tailLookup.isIdle()) {
@@ -322,7 +327,8 @@ public final class WriterSession<T> {
     TailRequest due = tailLookup.takeDue(nowNanos, lookupDeadlineNanos);
     if (due != null) {
       pendingLookupId = ++lastLookupId;
-      long deadlineNanos = Math.min(lookupDeadlineNanos, nowNanos + LOOKUP_TIMEOUT_NANOS);
+      long deadlineNanos =
+          Math.min(lookupDeadlineNanos, nowNanos + lookupTimeout.nanos(LOOKUP_TIMEOUT_NANOS));
       effects.add(new NeedTail<>(pendingLookupId, due, deadlineNanos));
     }
     if (tail != null && retryPolicy.retryNanos() <= nowNanos) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
@@ -38,6 +39,10 @@ final class Link {
   private static final int STEP_BYTES = 512;
 
   final MirrorSettings settings;
+
+  /** The timeout for reading the source, which outlasts the session. */
+  final AttemptTimeout readTimeout;
+
   private final Clock clock;
   private final EventLoop loop;
   private final ClusterSession source;
@@ -53,8 +58,10 @@ final class Link {
       Host host,
       EventLoop loop,
       ClusterSession source,
-      ClusterSession target) {
+      ClusterSession target,
+      AttemptTimeout readTimeout) {
     this.settings = settings;
+    this.readTimeout = readTimeout;
     this.clock = host.clock();
     this.loop = loop;
     this.source = source;

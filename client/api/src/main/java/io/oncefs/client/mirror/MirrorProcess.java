@@ -5,6 +5,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.FeedReader;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MirrorStep;
 import io.oncefs.runtime.EventLoop;
@@ -30,6 +31,7 @@ public final class MirrorProcess implements AutoCloseable {
   private final Consumer<String> warn;
   private final EventLoop loop;
   private final Backoff backoff;
+  private final AttemptTimeout readTimeout = new AttemptTimeout();
   private final long holder;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private String lastMessage = "";
@@ -67,7 +69,7 @@ public final class MirrorProcess implements AutoCloseable {
   }
 
   private Link newLink() {
-    return new Link(settings, host, loop, source, target);
+    return new Link(settings, host, loop, source, target, readTimeout);
   }
 
   private void attach() {

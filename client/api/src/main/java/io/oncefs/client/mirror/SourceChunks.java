@@ -132,10 +132,15 @@ final class SourceChunks {
               Failure.Kind.UNAVAILABLE, "source: cannot read " + request.chunk() + ": " + problem));
     }
     ReplicaLocation replica = replicas.get(0);
-    return link.atSource(cluster -> cluster.call(replica.destination(), request, ATTEMPT_NANOS))
+    long began = link.now();
+    long timeoutNanos = link.readTimeout.nanos(ATTEMPT_NANOS);
+    return link.atSource(cluster -> cluster.call(replica.destination(), request, timeoutNanos))
         .exceptionally(
             thrown -> {
               failing.add(replica.store());
+              if (link.now() - began >= timeoutNanos) {
+                link.readTimeout.onTimeout();
+              }
               return new ChunkReply.Refused(
                   ChunkReply.Refused.Code.UNAVAILABLE,
                   0,
@@ -145,6 +150,9 @@ final class SourceChunks {
             reply -> {
               if (usable.test(reply)) {
                 failing.remove(replica.store());
+                if (link.now() - began < ATTEMPT_NANOS) {
+                  link.readTimeout.reset();
+                }
                 return completedFuture(reply);
               } else if (reply instanceof ChunkReply.Refused refused
                   && refused.code() == ChunkReply.Refused.Code.IN_HAND) {

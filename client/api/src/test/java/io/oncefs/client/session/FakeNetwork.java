@@ -56,6 +56,9 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
   /** The transfer time of each byte that the client reads. */
   long nanosPerByte;
 
+  /** The time that a chunkserver needs for any reply. */
+  public long replyNanos;
+
   /** The time that a chunkserver needs to search a chunk for records. */
   public long searchNanos;
 
@@ -114,7 +117,8 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
       return;
     }
     if (reply != null) {
-      long latency = delay() + (request instanceof ChunkRequest.FindRecords ? searchNanos : 0);
+      long latency =
+          delay() + replyNanos + (request instanceof ChunkRequest.FindRecords ? searchNanos : 0);
       lane.answersArriveNanos =
           Math.max(lane.answersArriveNanos, Math.max(scheduler.nowNanos() + latency, sent(reply)));
       int reads = reply instanceof ChunkReply.ReadBytes ? 1 : 0;

@@ -62,6 +62,15 @@ class ReadTest {
   }
 
   @Test
+  void slowReplicasGetToAnswer() {
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
+    long length = world.await(file.length());
+    world.network.replyNanos = 2_500_000_000L;
+    assertArrayEquals(
+        Arrays.copyOf(world.cluster.content(), 10), join(world.await(file.read(0, 10, length))));
+  }
+
+  @Test
   void limitsReadAheadOverASlowLink() {
     byte[] content = world.cluster.content();
     world.network.nanosPerByte = 500;

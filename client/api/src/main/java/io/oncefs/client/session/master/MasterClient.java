@@ -15,7 +15,10 @@ import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
+import io.oncefs.runtime.Timer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,12 +28,18 @@ import org.jspecify.annotations.Nullable;
  * Sends requests to the leading master. It remembers the leader, follows hints, and tries each
  * master while none is known. A request is repeated unchanged, with the same request id, until it
  * is answered or its deadline passes. Used on the event loop, except for {@link #askFromAnyThread}.
+ *
+ * <p>A silent master may be dead or slow. So the client goes on to the next one after a fixed time,
+ * but from the second attempt on it keeps the request pending, and accepts a late answer.
  */
 public final class MasterClient {
   private static final long BACKOFF_FIRST_NANOS = 10_000_000L;
 
   /** Bounds how late a client notices that an election is over. */
   private static final long BACKOFF_CAP_NANOS = 150_000_000L;
+
+  /** A request stays pending for at most this power of two times the time for one attempt. */
+  private static final int DOUBLINGS_MAX = 5;
 
   private final Host host;
   private final EventLoop loop;
@@ -45,6 +54,9 @@ public final class MasterClient {
 
   /** Written only on the event loop. */
   private volatile @Nullable String leader;
+
+  /** Whether the last answer came late, so that even a first attempt should stay pending. */
+  private volatile boolean slow;
 
   /**
    * @param masters the address of each master as host:port, in the order to try
@@ -115,7 +127,7 @@ public final class MasterClient {
       MasterRequest request, Class<R> expected, long deadlineNanos, CompletableFuture<R> answer) {
     Call<R> call = new Call<>(request, expected, deadlineNanos, answer, true);
     String known = leader;
-    if (known != null) {
+    if (known != null && call.timeouts == 0) {
       call.attempt(known);
     } else {
       loop.execute(call::attempt);
@@ -134,6 +146,7 @@ public final class MasterClient {
     private int attempts;
     private int wrongEndpoints;
     private int rejections;
+    private int timeouts = slow ? 1 : 0;
     private boolean mayHaveHappened;
     private boolean background;
 
@@ -141,6 +154,11 @@ public final class MasterClient {
     private int unreachable;
 
     private String lastProblem = "no master was contacted";
+
+    /** The master that another one has named as the leader, and why it has not answered. */
+    private @Nullable String named;
+
+    private final Map<String, String> problems = new TreeMap<>();
 
     Call(
         MasterRequest request,
@@ -167,11 +185,19 @@ public final class MasterClient {
 
     void attempt(String address) {
       long remaining = deadlineNanos - host.clock().nanos();
-      if (remaining <= 0) {
+      if (remaining <= 0 || answer.isDone()) {
         giveUp();
         return;
       }
       attempts++;
+      if (timeouts > 0 && remaining > attemptTimeoutNanos()) {
+        new PendingAttempt(address).send(remaining);
+      } else {
+        send(address, remaining);
+      }
+    }
+
+    private void send(String address, long remaining) {
       CallListener<MasterReply> listener =
           new CallListener<>() {
             @Override
@@ -189,6 +215,67 @@ public final class MasterClient {
             }
           };
       calls.call(address, request, Math.min(remaining, attemptTimeoutNanos()), listener);
+    }
+
+    /** An attempt that stays pending after the call has gone on without it. */
+    private final class PendingAttempt {
+      private final String address;
+      private @Nullable Timer patience;
+
+      PendingAttempt(String address) {
+        this.address = address;
+      }
+
+      void send(long remainingNanos) {
+        long usualNanos = attemptTimeoutNanos();
+        patience =
+            loop.after(
+                usualNanos,
+                () -> {
+                  patience = null;
+                  onCallFailed(
+                      address,
+                      CallFailure.TIMEOUT,
+                      "no answer " + Failures.within(usualNanos, requestNanos));
+                });
+        calls.call(
+            address,
+            request,
+            Math.min(remainingNanos, usualNanos << Math.min(timeouts, DOUBLINGS_MAX)),
+            CallListener.of(
+                reply -> loop.execute(() -> onReply(reply)),
+                (failure, detail) -> loop.execute(() -> onFailure(failure, detail))));
+      }
+
+      /** Returns whether the call was still waiting for this attempt. */
+      private boolean endWait() {
+        Timer waiting = patience;
+        if (waiting != null) {
+          waiting.cancel();
+        }
+        return waiting != null;
+      }
+
+      private void onReply(MasterReply reply) {
+        boolean late = !endWait();
+        if (answer.isDone()) {
+          return;
+        }
+        slow = late;
+        if (!late
+            || expected.isInstance(reply)
+            || (reply instanceof MasterReply.Failed failed && !mayPass(failed))) {
+          Call.this.onReply(address, reply);
+        } else if (reply instanceof MasterReply.Failed failed) {
+          onProblem(address, failed.message());
+        }
+      }
+
+      private void onFailure(CallFailure failure, String detail) {
+        if (endWait()) {
+          onCallFailed(address, failure, detail);
+        }
+      }
     }
 
     /** A seal waits for fences, and waiting longer for it is cheaper than asking again. */
@@ -215,7 +302,7 @@ public final class MasterClient {
       } else if (reply instanceof MasterReply.Failed failed) {
         onFailed(address, failed);
       } else {
-        onProblem(address + " sent a response of the wrong type");
+        onProblem(address, address + " sent a response of the wrong type");
         retryLater();
       }
     }
@@ -227,25 +314,35 @@ public final class MasterClient {
             new OperationFailed(Failure.of(Failure.Kind.UPGRADE_REQUIRED, message)));
         return;
       }
-      switch (failed.code()) {
-        case UNAVAILABLE, OUTCOME_UNKNOWN -> {
-          mayHaveHappened |= failed.code() == MasterReply.Failed.Code.OUTCOME_UNKNOWN;
-          onProblem(failed.message());
-          if (request instanceof MasterRequest.Query) {
-            // It may be a follower that cannot reach the leader.
-            skipMaster(address);
-          }
-          retryLater();
-        }
-        default -> answer.completeExceptionally(new OperationFailed(Failures.ofMaster(failed)));
+      if (!mayPass(failed)) {
+        answer.completeExceptionally(new OperationFailed(Failures.ofMaster(failed)));
+        return;
       }
+      mayHaveHappened |= failed.code() == MasterReply.Failed.Code.OUTCOME_UNKNOWN;
+      onProblem(address, failed.message());
+      if (request instanceof MasterRequest.Query) {
+        // It may be a follower that cannot reach the leader.
+        skipMaster(address);
+      }
+      retryLater();
+    }
+
+    private static boolean mayPass(MasterReply.Failed failed) {
+      return failed.code() == MasterReply.Failed.Code.UNAVAILABLE
+          || failed.code() == MasterReply.Failed.Code.OUTCOME_UNKNOWN;
     }
 
     private void onNotLeader(String address, @Nullable String hint) {
-      onProblem(
-          address
-              + " is not the leader and "
-              + (hint == null ? "knows no leader" : "refers to " + hint));
+      named = hint;
+      problems.remove(address);
+      unreachable = 0;
+      // The leader's own problem is the cause, and the reference to it is only a consequence.
+      report(
+          hint != null && problems.containsKey(hint)
+              ? problems.get(hint)
+              : address
+                  + " is not the leader and "
+                  + (hint == null ? "knows no leader" : "refers to " + hint));
       if (hint != null && !hint.equals(address)) {
         leader = hint;
         // Pauses now and then, so that two masters that refer to each other cause no busy loop.
@@ -260,6 +357,9 @@ public final class MasterClient {
     }
 
     private void onCallFailed(String address, CallFailure failure, String detail) {
+      if (answer.isDone()) {
+        return;
+      }
       wrongEndpoints = failure == CallFailure.STRANGER ? wrongEndpoints + 1 : 0;
       if (wrongEndpoints >= masters.size()) {
         // No address in the list belongs to a master, and retrying cannot change that.
@@ -277,6 +377,7 @@ public final class MasterClient {
       }
       mayHaveHappened |=
           failure != CallFailure.UNREACHABLE && failure != CallFailure.STRANGER && !rejected;
+      timeouts += failure == CallFailure.TIMEOUT ? 1 : 0;
       boolean outOfTime = failure == CallFailure.TIMEOUT && host.clock().nanos() >= deadlineNanos;
       if (!outOfTime || attempts == 1) {
         // A timeout that only the deadline caused must not hide an earlier, more useful problem.
@@ -293,19 +394,22 @@ public final class MasterClient {
     /** Reports an unreachable master, unless another one has reported a more useful problem. */
     private void unreachable(String address, CallFailure failure, String detail) {
       unreachable++;
-      if (attempts == unreachable || unreachable >= masters.size()) {
-        report("master " + address + ": " + failure + " " + detail);
+      String problem = "master " + address + ": " + failure + " " + detail;
+      problems.put(address, problem);
+      if (attempts == unreachable || unreachable >= masters.size() || address.equals(named)) {
+        report(problem);
       }
     }
 
-    private void onProblem(String problem) {
+    private void onProblem(String address, String problem) {
       unreachable = 0;
+      problems.put(address, problem);
       report(problem);
     }
 
     private void report(String problem) {
       lastProblem = problem;
-      if (!background) {
+      if (!background && !answer.isDone()) {
         stalls.onRetry(problem, answer);
       }
     }

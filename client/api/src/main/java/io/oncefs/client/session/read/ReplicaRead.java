@@ -5,6 +5,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.read.ChunkLocationCache.CachedChunk;
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ChunkReply;
@@ -55,6 +56,11 @@ final class ReplicaRead {
 
   private @Nullable Backoff backoff;
   private int corruptRounds;
+
+  /** Grows with the rounds in which a replica was silent. */
+  private final AttemptTimeout timeout = new AttemptTimeout();
+
+  private boolean timedOut;
 
   /** Why a replica of this round refused the chunk token's rights. */
   private @Nullable String denial;
@@ -166,13 +172,14 @@ final class ReplicaRead {
     int wanted = (int) Math.min(max, cached.committed() - offsetInExtent);
     long now = context.now();
     sentNanos = now;
-    long timeout = Math.min(context.settings().readAttemptNanos(), deadlineNanos - now);
+    long timeoutNanos =
+        Math.min(timeout.nanos(context.settings().readAttemptNanos()), deadlineNanos - now);
     context
         .chunkCalls()
         .call(
             replica.destination(),
             new Read(chunk, skipped + offsetInExtent, wanted, skipped + cached.committed(), 0),
-            Math.max(1, timeout),
+            Math.max(1, timeoutNanos),
             new Attempt(cached, replica, wanted, now));
   }
 
@@ -231,6 +238,7 @@ final class ReplicaRead {
           .execute(
               () -> {
                 mayRecover = true;
+                timedOut |= failure == CallFailure.TIMEOUT;
                 source.health().failed(replica.store());
                 onAttemptFailed(failure + " " + detail);
               });
@@ -291,6 +299,10 @@ final class ReplicaRead {
   /** Starts another round, because a briefly unreachable replica may have what another has lost. */
   private void nextRound(Runnable then) {
     current = null;
+    if (timedOut) {
+      timedOut = false;
+      timeout.onTimeout();
+    }
     if (denial != null && deniedBefore) {
       // The second round had a token that the masters issued for this read.
       fail(Failure.of(Failure.Kind.PERMISSION_DENIED, denial));

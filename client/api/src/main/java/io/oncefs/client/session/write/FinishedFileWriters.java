@@ -2,6 +2,7 @@ package io.oncefs.client.session.write;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
 import io.oncefs.common.WriterId;
@@ -10,6 +11,7 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.WriterRow;
+import io.oncefs.protocol.rpc.CallFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,7 @@ public final class FinishedFileWriters {
   private final FileId file;
   private final WriterId writer;
   private final long deadlineNanos;
+  private final AttemptTimeout timeout = new AttemptTimeout();
   private final CompletableFuture<Optional<WriterRow>> row = new CompletableFuture<>();
   private int attempts;
 
@@ -60,7 +63,11 @@ public final class FinishedFileWriters {
     context.call(
         replicas.get(attempts++ % replicas.size()).destination(),
         new ChunkRequest.FetchWriters(last.description().chunk(), sealedAt),
-        context.settings().readAttemptNanos(),
+        Math.max(
+            1,
+            Math.min(
+                timeout.nanos(context.settings().readAttemptNanos()),
+                deadlineNanos - context.now())),
         reply -> {
           if (reply instanceof ChunkReply.Writers writers) {
             row.complete(
@@ -71,7 +78,12 @@ public final class FinishedFileWriters {
             retry(reply.toString());
           }
         },
-        (failure, detail) -> retry(failure + " " + detail));
+        (failure, detail) -> {
+          if (failure == CallFailure.TIMEOUT) {
+            timeout.onTimeout();
+          }
+          retry(failure + " " + detail);
+        });
   }
 
   private void retry(String problem) {

@@ -8,6 +8,7 @@ import io.oncefs.client.core.Tail;
 import io.oncefs.client.core.TailRequest;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -29,6 +30,7 @@ final class PrimaryCall<R extends ChunkReply> {
   private final long beganNanos;
   private final long deadlineNanos;
   private final RetryPolicy retryPolicy;
+  private final AttemptTimeout timeout = new AttemptTimeout();
   private final CompletableFuture<R> answer = new CompletableFuture<>();
   private @Nullable Tail tail;
   private String lastProblem = "the file's last chunk was not found";
@@ -110,7 +112,9 @@ final class PrimaryCall<R extends ChunkReply> {
       long pause = Math.min(retryPolicy.retryNanos(), deadlineNanos) - now;
       context.loop().after(pause, () -> sendWhenDue(to));
     } else {
-      send(to, Math.min(context.settings().writer().silenceNanos(), deadlineNanos - now));
+      send(
+          to,
+          Math.min(timeout.nanos(context.settings().writer().silenceNanos()), deadlineNanos - now));
     }
   }
 
@@ -155,6 +159,9 @@ final class PrimaryCall<R extends ChunkReply> {
 
   private void onFailure(Tail from, RetryCause cause, String problem) {
     lastProblem = problem;
+    if (cause == RetryCause.SILENT) {
+      timeout.onTimeout();
+    }
     context.stalls().onRetry(problem, answer);
     TailRequest wanted = retryPolicy.onFailure(cause, from.chunk(), context.now());
     if (wanted == null) {

@@ -29,6 +29,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MasterClientTest {
   private static final List<String> MASTERS = List.of("m1", "m2", "m3");
@@ -199,6 +201,67 @@ class MasterClientTest {
               count[0] < 4 ? new Failed(Failed.Code.UNAVAILABLE, "no quorum") : new Deleted(3));
         };
     assertEquals(new Deleted(3), ask().join());
+  }
+
+  /** Returns a client whose leader, m1 until the election and m2 afterwards, has this latency. */
+  private MasterClient clientOfSlowLeader(long latencyNanos, long electionNanos) {
+    MasterCalls calls =
+        (address, request, timeout, listener) -> {
+          String leader = scheduler.nowNanos() < electionNanos ? "m1" : "m2";
+          if (!address.equals("m1")) {
+            scheduler.after(
+                100_000,
+                () ->
+                    listener.onReply(
+                        address.equals(leader) ? new Deleted(2) : new NotLeader(leader)));
+          } else if (latencyNanos < timeout) {
+            scheduler.after(latencyNanos, () -> listener.onReply(new Deleted(1)));
+          } else {
+            scheduler.after(timeout, () -> listener.onFailure(CallFailure.TIMEOUT, "silent"));
+          }
+        };
+    return new MasterClient(
+        host,
+        loop,
+        calls,
+        MASTERS,
+        2 * SECOND,
+        30 * SECOND,
+        new StallReporter(host.clock(), loop, SessionEvents.NONE));
+  }
+
+  private CompletableFuture<Deleted> delete(MasterClient from) {
+    CompletableFuture<Deleted> answer = new CompletableFuture<>();
+    from.askFromAnyThread(
+        new MasterRequest.Delete(from.nextRequest(), "/a", false),
+        Deleted.class,
+        host.clock().nanos() + 30 * SECOND,
+        answer);
+    while (!answer.isDone() && scheduler.step()) {}
+    return answer;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2500, 4700", "9000, 15500"})
+  void aSlowLeaderGetsToAnswer(long latencyMillis, long doneMillis) {
+    MasterClient patient = clientOfSlowLeader(latencyMillis * 1_000_000, Long.MAX_VALUE);
+    assertEquals(new Deleted(1), delete(patient).join());
+    long first = scheduler.nowNanos();
+    assertTrue(first < doneMillis * 1_000_000, "took " + first);
+    assertEquals(new Deleted(1), delete(patient).join());
+    assertTrue(scheduler.nowNanos() - first < first - SECOND, "the next call is patient at once");
+  }
+
+  @Test
+  void waitingForASilentLeaderDoesNotDelayTheFailover() {
+    assertEquals(new Deleted(2), delete(clientOfSlowLeader(Long.MAX_VALUE, 9 * SECOND)).join());
+    assertTrue(scheduler.nowNanos() < 11 * SECOND, "took " + scheduler.nowNanos());
+  }
+
+  @Test
+  void aFailureNamesTheSilentLeaderAndNotThoseThatReferToIt() {
+    Failure failure = failureOf(delete(clientOfSlowLeader(Long.MAX_VALUE, Long.MAX_VALUE)));
+    assertTrue(failure.message().contains("last problem: master m1: TIMEOUT"), failure.message());
   }
 
   private CompletableFuture<Deleted> ask() {

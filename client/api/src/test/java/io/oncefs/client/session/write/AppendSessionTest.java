@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AppendSessionTest {
   private final World world = new World(1);
@@ -128,6 +130,28 @@ class AppendSessionTest {
     long elapsed = world.scheduler.nowNanos() - began;
     assertTrue(elapsed >= 2_000_000_000L && elapsed < 2_200_000_000L, "took " + elapsed);
     assertEquals("ab", world.content());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void slowChunkserversGetToAnswerAndAreNotReplacedForEveryAppend(int seconds) {
+    world.network.replyNanos = seconds * 1_000_000_000L;
+    AppendSession appender = world.named("w");
+    world.await(appender.append(World.bytes("a")));
+    int chunks = world.cluster.chunks.size();
+    for (String each : List.of("b", "c", "d")) {
+      world.await(appender.append(World.bytes(each)));
+    }
+    assertEquals("abcd", world.content());
+    assertEquals(chunks, world.cluster.chunks.size());
+
+    world.network.replyNanos = 0;
+    world.runMillis(20_000);
+    world.await(appender.append(World.bytes("e")));
+    world.network.silent.add(world.cluster.tail().description.primary().address());
+    long began = world.scheduler.nowNanos();
+    world.await(appender.append(World.bytes("f")));
+    assertTrue(world.scheduler.nowNanos() - began < 2_200_000_000L, "the failover is quick again");
   }
 
   @Test

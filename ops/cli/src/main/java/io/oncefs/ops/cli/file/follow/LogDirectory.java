@@ -7,11 +7,15 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Their names have a number or a date after the log's name, or a date before its extension, as
  * {@code app.log.1} and {@code app-2027-01-31.log} do. A name like {@code app-2.log} may be the log
  * of another process.
+ *
+ * <p>If the log is a link, the copies are named after the file that it leads to, or after a link on
+ * the way. A file that it has led to before is a copy too.
  */
 final class LogDirectory {
   private static final Pattern ARCHIVE = Pattern.compile("old(dir|logs)?|archive[ds]?|rotated");
@@ -32,21 +39,26 @@ final class LogDirectory {
   private static final Pattern NUMBER = Pattern.compile("\\.\\d{1,5}");
   private static final Pattern DATE = Pattern.compile("[._-](19|20)\\d\\d.*");
   private static final Pattern DIGITS = Pattern.compile("\\d+");
+  private static final Pattern FULL_DATE =
+      Pattern.compile("[._-](19|20)\\d\\d[._-]?\\d\\d[._-]?\\d\\d.*");
 
   /** logrotate's renamecopy gives the log this suffix until it has made the copy. */
   private static final String IN_TRANSIT = ".tmp";
 
   private final Path log;
   private final List<Path> others;
-  private final Pattern rotated;
+  private final LogLinks links;
   private final LogGlob.History separateLogs;
 
   /**
    * A rotated copy.
    *
-   * @param stamp the number or date in its name, with the separator before it
+   * @param stamp the number or date in its name, with the separator before it; empty for a file
+   *     that the log has led to before
+   * @param original the file that it is named after
+   * @param linked whether that is another one than the log
    */
-  record Copy(Listed file, String stamp) {
+  record Copy(Listed file, String stamp, Path original, boolean linked) {
     long modifiedMillis() {
       return file.modifiedMillis();
     }
@@ -87,19 +99,38 @@ final class LogDirectory {
     this.separateLogs = separateLogs;
     this.log = log;
     this.others = List.copyOf(others);
-    String name = String.valueOf(log.getFileName());
+    this.links = new LogLinks(log);
+  }
+
+  private static Pattern namesOfCopies(Path original) {
+    String name = String.valueOf(original.getFileName());
     int dot = extensionStart(name);
-    this.rotated =
-        Pattern.compile(
-            Pattern.quote(name)
-                + "("
-                + SUFFIX
-                + ")|"
-                + Pattern.quote(name.substring(0, dot))
-                + "("
-                + INFIX
-                + ")"
-                + Pattern.quote(name.substring(dot)));
+    return Pattern.compile(
+        Pattern.quote(name)
+            + "("
+            + SUFFIX
+            + ")|"
+            + Pattern.quote(name.substring(0, dot))
+            + "("
+            + INFIX
+            + ")"
+            + Pattern.quote(name.substring(dot)));
+  }
+
+  /** Returns the path of a file without the date in its name, or the path itself if it has none. */
+  static Path undated(Path file) {
+    String name = String.valueOf(file.getFileName());
+    for (String each : logNamesOf(name)) {
+      Matcher match = namesOfCopies(file.resolveSibling(each)).matcher(name);
+      if (match.matches() && FULL_DATE.matcher(stampOf(match)).matches()) {
+        return file.resolveSibling(each);
+      }
+    }
+    return file;
+  }
+
+  private static String stampOf(Matcher match) {
+    return match.group(match.group(1) == null ? 2 : 1);
   }
 
   private static int extensionStart(String name) {
@@ -124,6 +155,10 @@ final class LogDirectory {
     return log;
   }
 
+  LogLinks links() {
+    return links;
+  }
+
   /** Returns null if the log does not exist. */
   @Nullable Listed log() throws IOException {
     return Listed.at(log, null);
@@ -136,16 +171,58 @@ final class LogDirectory {
 
   /** Returns the copies, oldest first. A listing during a rotation may miss some. */
   List<Copy> copies() throws IOException {
-    if (!Files.isDirectory(log.resolveSibling("."))) {
+    List<Path> chain = links.chain();
+    if (chain.isEmpty()) {
       return List.of();
     }
+    Path file = chain.get(chain.size() - 1);
+    List<Copy> copies = new ArrayList<>();
+    for (Path each : links.former()) {
+      copies.addAll(copiesOfAll(List.of(each, undated(each)), chain.get(0)));
+      Listed itself = Listed.at(each, null);
+      if (itself != null
+          && copies.stream().noneMatch(copy -> copy.file().key().equals(itself.key()))) {
+        copies.add(new Copy(itself, "", each, true));
+      }
+    }
+    List<Path> originals = new ArrayList<>(chain);
+    if (chain.size() > 1) {
+      originals.add(undated(file));
+    }
+    copies.addAll(copiesOfAll(originals, chain.get(0)));
+    // The file stays the log while its link is being replaced.
+    Set<Path> seen = new HashSet<>(chain.size() > 1 ? List.of(file) : List.of());
+    copies.removeIf(each -> !seen.add(each.file().path()));
+    return copies;
+  }
+
+  /** Merges the copies of several files by their times, and keeps the order within each. */
+  private List<Copy> copiesOfAll(List<Path> originals, Path own) throws IOException {
+    List<Deque<Copy>> lists = new ArrayList<>();
+    for (Path each : new LinkedHashSet<>(originals)) {
+      lists.add(new ArrayDeque<>(copiesOf(each, !each.equals(own))));
+    }
+    List<Copy> merged = new ArrayList<>();
+    while (true) {
+      lists.removeIf(Deque::isEmpty);
+      if (lists.isEmpty()) {
+        return merged;
+      }
+      merged.add(
+          Collections.min(lists, Comparator.comparing(each -> each.element().modifiedMillis()))
+              .remove());
+    }
+  }
+
+  /** Returns the copies that are named after a file in a real directory, oldest first. */
+  private List<Copy> copiesOf(Path original, boolean linked) throws IOException {
     Set<Path> directories = new LinkedHashSet<>();
     List<Copy> copies = new ArrayList<>();
-    Path own = log.resolveSibling(".").toRealPath();
-    for (Path each : scan(own, copies)) {
+    Path own = Objects.requireNonNull(original.getParent());
+    for (Path each : scan(own, original, linked, copies)) {
       if (Files.isDirectory(each)
           && Files.isReadable(each)
-          && Files.notExists(each.resolve(log.getFileName()))) {
+          && Files.notExists(each.resolve(original.getFileName()))) {
         directories.add(each.toRealPath());
       }
     }
@@ -157,7 +234,7 @@ final class LogDirectory {
     }
     directories.remove(own);
     for (Path each : directories) {
-      var unused = scan(each, copies);
+      var unused = scan(each, original, linked, copies);
     }
     // The log may be a link to the current one of its dated files, which is not a copy yet.
     Listed current = log();
@@ -169,7 +246,9 @@ final class LogDirectory {
   }
 
   /** Adds the copies in a directory, and returns its entries that are named like an archive. */
-  private List<Path> scan(Path directory, List<Copy> copies) throws IOException {
+  private List<Path> scan(Path directory, Path original, boolean linked, List<Copy> copies)
+      throws IOException {
+    Pattern rotated = namesOfCopies(original);
     List<Path> archives = new ArrayList<>();
     List<Copy> found = new ArrayList<>();
     Set<String> plain = new HashSet<>();
@@ -179,11 +258,12 @@ final class LogDirectory {
         Compression compression = Compression.of(name);
         String plainName = compression == null ? name : compression.stripExtension(name);
         Matcher match = rotated.matcher(plainName);
-        if (match.matches() && !separateLogs.knows(log.resolveSibling(plainName))) {
-          String stamp = match.group(match.group(1) == null ? 2 : 1);
+        if (match.matches()
+            && !separateLogs.knows((linked ? original : log).resolveSibling(plainName))) {
+          String stamp = stampOf(match);
           Listed file = Listed.at(each, compression);
           if (file != null) {
-            found.add(new Copy(file, stamp));
+            found.add(new Copy(file, stamp, original, linked));
           }
           if (compression == null) {
             plain.add(stamp);

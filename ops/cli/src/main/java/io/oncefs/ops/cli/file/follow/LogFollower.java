@@ -5,6 +5,7 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.RowPrinter;
+import io.oncefs.ops.cli.file.follow.LogDirectory.Copy;
 import io.oncefs.runtime.real.Threads;
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -106,7 +108,7 @@ public final class LogFollower implements Closeable {
   void start() throws IOException, InterruptedException, CommandFailure {
     try (RetryingAppender start = new RetryingAppender(shipment, writers.start())) {
       boolean firstRun = start.current().lastSequence() == 0;
-      search(copy -> firstRun && !glob.matchesName(copy));
+      search(copy -> firstRun && (copy.linked() || !glob.matchesName(copy.file().path())));
       if (firstRun) {
         start.append(1, new byte[0]);
       }
@@ -174,7 +176,7 @@ public final class LogFollower implements Closeable {
   }
 
   /** Opens the new logs, and closes those that are gone. */
-  private void search(Predicate<Path> skippedCopies)
+  private void search(Predicate<Copy> skippedCopies)
       throws IOException, InterruptedException, CommandFailure {
     unreadable.clear();
     LogGlob.Matches matches = glob.find(this::hasFollowed);
@@ -182,7 +184,11 @@ public final class LogFollower implements Closeable {
       throw new CommandFailure(
           ExitCode.USAGE, glob.typed() + " matches more than " + LOGS_MAX + " logs");
     }
-    for (Path log : matches.logs()) {
+    Set<Path> logs = new LinkedHashSet<>();
+    for (Path each : matches.logs()) {
+      logs.add(writers.pin(each));
+    }
+    for (Path log : logs) {
       missedSearches.remove(log);
       if (!shippers.containsKey(log)) {
         open(log, skippedCopies);
@@ -197,14 +203,14 @@ public final class LogFollower implements Closeable {
       }
     }
     for (Path log : List.copyOf(shippers.keySet())) {
-      if (!matches.logs().contains(log)
+      if (!logs.contains(log)
           && missedSearches.merge(log, 1, Integer::sum) >= MISSED_SEARCHES_MAX) {
         closeIfIdle(log);
       }
     }
   }
 
-  private void open(Path log, Predicate<Path> skippedCopies)
+  private void open(Path log, Predicate<Copy> skippedCopies)
       throws IOException, InterruptedException {
     LogShipper shipper;
     try {
@@ -242,7 +248,8 @@ public final class LogFollower implements Closeable {
     }
   }
 
-  private boolean hasFollowed(Path log) throws IOException {
+  private boolean hasFollowed(Path found) throws IOException {
+    Path log = writers.pin(found);
     if (shippers.containsKey(log)) {
       return true;
     }

@@ -5,12 +5,14 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.file.Globs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -162,13 +164,23 @@ public final class LogGlob {
       if (log == null) {
         continue;
       }
-      try {
-        Path owner = logsByRealPath.computeIfAbsent(file.toRealPath(), first -> log);
-        if (owner.equals(log)) {
-          (isAmbiguous(log, history) ? matches.ambiguous() : matches.logs()).add(log);
-        }
-      } catch (NoSuchFileException rotated) {
+      List<Path> chain = LogLinks.chainOf(file);
+      List<Path> chainOfLog = log.equals(file) ? chain : LogLinks.chainOf(log);
+      if (chain.isEmpty() || chainOfLog.isEmpty()) {
         // The next search finds it under its new name.
+        continue;
+      }
+      Path real = chain.get(chain.size() - 1);
+      Path owner = logsByRealPath.getOrDefault(real, log);
+      // A second link must not take a file from the link that has shipped it so far.
+      if (!owner.equals(log) && passesLink(owner) && history.knows(log) && !history.knows(owner)) {
+        matches.logs().remove(owner);
+        owner = log;
+      }
+      if (owner.equals(log)) {
+        logsByRealPath.put(real, log);
+        logsByRealPath.putIfAbsent(chainOfLog.get(chainOfLog.size() - 1), log);
+        (isAmbiguous(log, history) ? matches.ambiguous() : matches.logs()).add(log);
       }
     }
     return matches;
@@ -191,14 +203,45 @@ public final class LogGlob {
       }
       entries = below;
     }
+    Set<Path> directories = new HashSet<>();
+    for (Path each : entries.stream().map(Path::getParent).distinct().toList()) {
+      try {
+        directories.add(each.toRealPath());
+      } catch (NoSuchFileException removed) {
+        // Nothing leads into it any more.
+      }
+    }
+    List<Path> files = new ArrayList<>();
+    for (Path each : entries) {
+      if ((Files.isRegularFile(each) || isLinkToRotatedLog(each))
+          && !isLinkInto(directories, each)) {
+        files.add(each);
+      }
+    }
     Map<Boolean, List<Path>> byLink =
-        entries.stream()
-            .filter(Files::isRegularFile)
-            .sorted()
-            .collect(Collectors.partitioningBy(this::passesLink));
+        files.stream().sorted().collect(Collectors.partitioningBy(this::passesLink));
     return Stream.of(false, true)
         .flatMap(each -> byLink.getOrDefault(each, List.of()).stream())
         .toList();
+  }
+
+  /** Whether the pattern matches what a link leads to, even if that is being rotated just now. */
+  private boolean isLinkInto(Set<Path> directories, Path path) throws IOException {
+    List<Path> chain = Files.isSymbolicLink(path) ? LogLinks.chainOf(path) : List.of();
+    Path file = chain.size() > 1 ? chain.get(chain.size() - 1) : null;
+    return file != null && matchesName(file) && directories.contains(file.getParent());
+  }
+
+  /** After logrotate's nocreate, a link leads nowhere until the program writes again. */
+  private boolean isLinkToRotatedLog(Path path) throws IOException {
+    try {
+      return matchesName(path)
+          && Files.isSymbolicLink(path)
+          && Files.notExists(path)
+          && directoryOf(path).hasCopies();
+    } catch (AccessDeniedException unreadable) {
+      return false;
+    }
   }
 
   private boolean passesLink(Path file) {

@@ -6,7 +6,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +66,14 @@ final class LogReader implements Closeable {
   /** The key of the source, if it was the log when it was read. */
   private @Nullable Object sourceLogKey;
 
-  private @Nullable Object reportedLateKey;
+  private final Set<Object> reportedLateKeys = new HashSet<>();
+  private boolean reportedSeparateLogs;
+
+  /** The times of the log when it was last found empty, and of the copy that it has become. */
+  private long emptyLogMillis = -1;
+
+  private long emptyCopyMillis = -1;
+
   private @Nullable Watermark reportedWatermark;
   private boolean waiting;
   private int idlePolls;
@@ -122,6 +132,7 @@ final class LogReader implements Closeable {
    */
   byte[] poll(int max) throws IOException {
     waiting = false;
+    watchLinks();
     log = directory.log();
     if (source != null && isSourceRotated() && shipped.matches(source)) {
       byte[] lines = wholeLines(source.read(shipped.end(), max), max);
@@ -136,10 +147,25 @@ final class LogReader implements Closeable {
       if ((transitPolls > 0 && transitPolls <= TRANSIT_POLLS) || !isListingCurrent()) {
         return await();
       }
+      if (mayBeSeparateLogs()) {
+        return awaitLog();
+      }
       int anchor = findAnchor();
       return anchor < 0 ? readWithoutAnchor(max) : readFrom(anchor, max);
     } catch (NoSuchFileException rotated) {
       return await();
+    }
+  }
+
+  /** Notices when the log's links change. Call it regularly while the log is not polled. */
+  void watchLinks() throws IOException {
+    if (directory.links().watch(options.clock().getAsLong())) {
+      options
+          .gaps()
+          .accept(
+              directory.path()
+                  + " was pointed at another file while it was not watched; a third file that it"
+                  + " may have named in between is not shipped");
     }
   }
 
@@ -175,11 +201,12 @@ final class LogReader implements Closeable {
     }
     for (int i = copies.size() - 1; i >= 0 && isFinished(); i--) {
       if (copies.get(i).modifiedMillis() == watermark.millis() && matches(i)) {
+        reportLateWrites(i);
         return i;
       }
     }
     for (int i = 0; i < copies.size(); i++) {
-      if (isAfterWatermark(i) && matches(i)) {
+      if (isAfterWatermark(i) && matches(i) && (!isFinished() || mayBeTheFinishedFile(i))) {
         reportLateWrites(i);
         return i;
       }
@@ -198,6 +225,18 @@ final class LogReader implements Closeable {
     return -1;
   }
 
+  /**
+   * Whether a matching copy can be the finished file, written to again. Then it has all that was
+   * shipped, and does not follow an empty copy that the watermark has passed.
+   */
+  private boolean mayBeTheFinishedFile(int index) throws IOException {
+    Copy copy = copies.get(index);
+    return files.get(copy.file()).size() >= shipped.end()
+        && listing.subList(0, listing.indexOf(copy)).stream()
+            .noneMatch(
+                each -> each.file().size() == 0 && each.modifiedMillis() == watermark.millis());
+  }
+
   private boolean isAfterWatermark(int index) {
     return copies.get(index).modifiedMillis() > watermark.millis();
   }
@@ -210,28 +249,64 @@ final class LogReader implements Closeable {
             : shipped.matches(files.get(listed)));
   }
 
-  /** Reports a write to the copy before the anchor, and moves the watermark past that copy. */
+  /** Reports writes to the copies before the anchor, and moves the watermark past those copies. */
   private void reportLateWrites(int anchor) throws IOException {
-    Listed current = listed(anchor);
-    if (anchor == 0 || current == null || isFinished() || !isAfterWatermark(anchor - 1)) {
-      return;
+    // Without a log, the anchor counts as finished whenever it is quiet.
+    for (int index = 0; index < anchor && (!isFinished() || log == null); index++) {
+      boolean comparable =
+          index == anchor - 1 || (copies.get(index).isPlain() && copies.get(index + 1).isPlain());
+      if (isAfterWatermark(index) && comparable) {
+        reportLateWrite(copies.get(index).file(), Objects.requireNonNull(listed(index + 1)));
+      }
     }
-    Listed before = copies.get(anchor - 1).file();
-    // A copy of the anchor's beginning is too short to match, and may still be in the making.
-    if (before.compression() == null
-        && CopyMode.startsWith(files.get(current), files.get(before))) {
+  }
+
+  private void reportLateWrite(Listed before, Listed next) throws IOException {
+    // A copy of the next file's beginning is too short to match, and may still be in the making.
+    if (before.compression() == null && CopyMode.startsWith(files.get(next), files.get(before))) {
       return;
     }
     if (!isListingCurrent()) {
       throw new NoSuchFileException(before.path().toString());
     }
-    if (before.compression() == null && !before.key().equals(reportedLateKey)) {
-      reportedLateKey = before.key();
+    reportedLateKeys.retainAll(copies.stream().map(each -> each.file().key()).toList());
+    if (before.compression() == null && reportedLateKeys.add(before.key())) {
       options
           .gaps()
           .accept(before.path() + " changed after the next file was begun; that is not shipped");
     }
-    watermark = new Watermark(generation, before.modifiedMillis());
+    watermark = isFinished() ? watermark : new Watermark(generation, before.modifiedMillis());
+  }
+
+  /**
+   * Whether the highest number is the newest copy, although there is no log. Programs that number
+   * upwards replace their log at once, but separate logs with numbered names often look like this.
+   */
+  private boolean mayBeSeparateLogs() {
+    return log == null
+        && copies.size() > 1
+        && copies.stream().allMatch(each -> each.isPlain() && each.number() >= 0)
+        && copies.stream().map(each -> each.file().path().getParent()).distinct().count() == 1
+        && copies.get(0).number() < copies.get(1).number();
+  }
+
+  /** Ships nothing until the log exists, because each change of their order would repeat a file. */
+  private byte[] awaitLog() {
+    if (doubtPolls++ < DOUBT_POLLS) {
+      return await();
+    } else if (!reportedSeparateLogs) {
+      reportedSeparateLogs = true;
+      options
+          .gaps()
+          .accept(
+              "the numbered files of "
+                  + directory.path()
+                  + " are not shipped until it exists, because they may be separate logs; if they"
+                  + " are, follow '"
+                  + directory.path()
+                  + ".*'");
+    }
+    return NOTHING;
   }
 
   /** Reads on in the anchor, or else in the files after it. */
@@ -241,6 +316,7 @@ final class LogReader implements Closeable {
       if (lines.length > 0 || waiting || index == copies.size()) {
         return lines;
       }
+
       Copy copy = copies.get(index);
       boolean wasLast =
           isFinished()
@@ -392,8 +468,9 @@ final class LogReader implements Closeable {
     boolean overrun =
         watermark.millis() > 0
             && !watermark.equals(reportedWatermark)
-            && !listing.isEmpty()
-            && listing.stream().allMatch(each -> each.modifiedMillis() > watermark.millis());
+            && !beginsWithEmptyLog()
+            && listing.stream().allMatch(each -> each.modifiedMillis() > watermark.millis())
+            && (!listing.isEmpty() || directory.links().changedMillis() > watermark.millis());
     if (overrun) {
       if (!isListingCurrent()) {
         return await();
@@ -401,9 +478,12 @@ final class LogReader implements Closeable {
       options
           .gaps()
           .accept(
-              "copies older than "
-                  + listing.get(0).file().path()
-                  + " were deleted, and may not have been shipped");
+              listing.isEmpty()
+                  ? directory.path()
+                      + " was pointed at another file, and the former one may not have been shipped"
+                  : "copies older than "
+                      + listing.get(0).file().path()
+                      + " were deleted, and may not have been shipped");
       forgetAnchor();
     }
     return begin(first, null, max);
@@ -466,16 +546,32 @@ final class LogReader implements Closeable {
     return allEmpty ? passEmptyCopies() : NOTHING;
   }
 
-  /** Moves the watermark past the empty copies of a quiet log, so that their deletion is no gap. */
+  /**
+   * Moves the watermark past the empty copies of a quiet log, so that their deletion is no gap.
+   * Without a watermark it is none anyway.
+   */
   private byte[] passEmptyCopies() throws IOException {
+    if (log != null && log.size() == 0) {
+      emptyLogMillis = log.modifiedMillis();
+    }
     Copy newest = listing.isEmpty() ? null : listing.get(listing.size() - 1);
     if (newest != null
+        && watermark.millis() > 0
         && newest.modifiedMillis() > watermark.millis()
         && isSettled(newest)
         && isListingCurrent()) {
       watermark = watermark.next(newest.modifiedMillis());
     }
     return NOTHING;
+  }
+
+  /**
+   * Whether the oldest copy is the log as it was found empty, so that no copy before it is missed.
+   */
+  private boolean beginsWithEmptyLog() {
+    long oldest = listing.isEmpty() ? 0 : listing.get(0).modifiedMillis();
+    emptyCopyMillis = oldest == emptyLogMillis ? oldest : emptyCopyMillis;
+    return oldest == emptyCopyMillis;
   }
 
   /** After a gap was reported, keeps a file that happens to match from becoming the anchor. */
@@ -506,12 +602,16 @@ final class LogReader implements Closeable {
 
   /** Says so if the numbers show that the copy after this one was deleted. */
   private @Nullable String missingAfter(Copy copy) {
-    int index = listing.indexOf(copy);
-    int next = index + 1 < listing.size() ? listing.get(index + 1).number() : -1;
+    List<Copy> series =
+        listing.stream()
+            .filter(each -> each.original().equals(copy.original()) && !each.stamp().isEmpty())
+            .toList();
+    int index = series.indexOf(copy);
+    int next = index + 1 < series.size() ? series.get(index + 1).number() : -1;
     boolean skips =
         next >= 0
             ? Math.abs(copy.number() - next) > 1
-            : listing.stream().mapToInt(Copy::number).min().orElse(0) == 2 && copy.number() == 2;
+            : series.stream().mapToInt(Copy::number).min().orElse(0) == 2 && copy.number() == 2;
     return copy.number() >= 0 && skips
         ? "the copy that was rotated after " + copy.file().path() + " is missing"
         : null;

@@ -66,7 +66,7 @@ final class LogShipper implements Closeable {
       Shipment shipment,
       String writer,
       LogDirectory log,
-      Predicate<Path> skipped,
+      Predicate<Copy> skipped,
       Consumer<String> gaps)
       throws IOException {
     this.shipment = shipment;
@@ -119,6 +119,7 @@ final class LogShipper implements Closeable {
 
   /** Whether the last poll had nothing to do, and the log has not changed since. */
   boolean isIdle() throws IOException {
+    reader.watchLinks();
     return idle && Objects.equals(idleLog, log.log());
   }
 
@@ -150,14 +151,14 @@ final class LogShipper implements Closeable {
   }
 
   private LogReader resume(
-      Appender appender, Appender watermarks, Predicate<Path> skipped, Consumer<String> gaps)
+      Appender appender, Appender watermarks, Predicate<Copy> skipped, Consumer<String> gaps)
       throws IOException {
     Watermark watermark = Watermark.ofSequence(watermarks.lastSequence());
     if (appender.lastSequence() == 0) {
       watermark =
           watermark.next(
               log.copies().stream()
-                  .filter(each -> skipped.test(each.file().path()))
+                  .filter(each -> each.file().size() > 0 && skipped.test(each))
                   .mapToLong(Copy::modifiedMillis)
                   .max()
                   .orElse(0));

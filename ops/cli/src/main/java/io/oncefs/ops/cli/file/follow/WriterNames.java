@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Names the writers whose sequence numbers hold the state of {@code append --follow}. */
@@ -37,6 +38,17 @@ final class WriterNames {
     // Resolve the directory, so that every spelling of it gives the same name. The log itself may
     // be a link that changes.
     return onThisHost(log.resolveSibling(".").toRealPath().resolve(log.getFileName()));
+  }
+
+  /**
+   * Returns the path by which to follow a log. A name that is derived from the real directory must
+   * stay with that directory, also when a link to it is pointed elsewhere.
+   */
+  Path pin(Path log) throws IOException {
+    List<Path> chain = chosen == null ? LogLinks.chainOf(log) : List.of();
+    return chain.isEmpty() || chain.get(0).equals(log.toAbsolutePath().normalize())
+        ? log
+        : chain.get(0);
   }
 
   /** Returns the writer that has one record once a first run has seen the logs of its time. */

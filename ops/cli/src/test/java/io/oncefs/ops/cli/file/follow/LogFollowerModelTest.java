@@ -28,13 +28,16 @@ import org.junit.jupiter.api.io.TempDir;
 class LogFollowerModelTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
 
-  private static final int SEEDS = Integer.getInteger("oncefs.test.follow.seeds", 8);
+  private static final int SEEDS = Integer.getInteger("oncefs.test.follow.seeds", 10);
   private static final int STEPS = 30;
   private static final int LOGS = 3;
 
-  /** The last two also match rotated copies. The first is a plain path. */
+  /**
+   * The first is a plain path. The second finds each log and its link, the next two also match
+   * rotated copies, and the last finds only the links.
+   */
   private static final List<String> GLOBS =
-      List.of("a/log0.log", "*/*.log", "*/log?.log*", "[ab]/*");
+      List.of("a/log0.log", "*/*.log", "*/log?.log*", "[ab]/*", "links/*.log");
 
   @TempDir private Path directory;
 
@@ -55,8 +58,6 @@ class LogFollowerModelTest {
       assertTrue(
           shipped.stream().allMatch(line -> run.logs.stream().anyMatch(each -> each.owns(line))),
           run::toString);
-      // An empty copy that is written after the reader has passed it looks like a deleted one.
-      run.warnings.removeIf(each -> run.rotatedAnEmptyLog && each.contains("copies older than"));
       assertEquals(List.of(), run.warnings, run::toString);
     }
   }
@@ -92,7 +93,6 @@ class LogFollowerModelTest {
     final List<Program> logs = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
     final boolean splitsLines;
-    boolean rotatedAnEmptyLog;
 
     private final List<String> trace = new ArrayList<>();
     private final Random random;
@@ -131,7 +131,7 @@ class LogFollowerModelTest {
           case 0, 1 -> {
             Mode mode = pick(Mode.values());
             trace.add(mode + " of " + active.files.log.getFileName());
-            rotatedAnEmptyLog |= active.files.content().isEmpty();
+
             active.files.rotate(mode, this);
             trace.add("rotated");
           }
@@ -177,7 +177,14 @@ class LogFollowerModelTest {
                 random.nextBoolean());
         Path parent = Files.createDirectories(root.resolve(index == 2 ? "b" : "a"));
         active.files = new RotatedLog(parent, "log" + index + ".log", setup, millis);
-        trace.add("create log" + index + " " + setup);
+        LogLink.Kind kind =
+            pick(
+                new LogLink.Kind[] {
+                  LogLink.Kind.ABSOLUTE, LogLink.Kind.RELATIVE, LogLink.Kind.CHAIN
+                });
+        var unused =
+            new LogLink(kind, root.resolve("links/pod" + index + ".log"), active.files.log, millis);
+        trace.add("create log" + index + " " + setup + " " + kind);
       }
       active.files.millis = millis;
     }

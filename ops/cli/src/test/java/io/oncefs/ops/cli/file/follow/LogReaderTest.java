@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
@@ -181,6 +182,86 @@ class LogReaderTest {
 
     assertEquals("two\n", drain());
     assertEquals(List.of(), gaps);
+  }
+
+  @Test
+  void rotatingAnEmptyLogWithOneCopyKeptIsNoGap() throws IOException {
+    Path copy = directory.resolve("app.log.1");
+    for (int day = 1; day <= 3; day++) {
+      if (day == 1) {
+        Files.setLastModifiedTime(log, FileTime.fromMillis(1_000));
+      }
+      Files.move(log, copy, StandardCopyOption.REPLACE_EXISTING);
+      Files.setLastModifiedTime(Files.createFile(log), FileTime.fromMillis(day * 10_000L));
+      assertEquals("", drain());
+    }
+    write(log, "two\n");
+    assertEquals("two\n", drain());
+    assertEquals(List.of(), gaps);
+  }
+
+  @Test
+  void equalLinesAfterAnEmptyCopyAreNew() throws IOException {
+    Files.setLastModifiedTime(
+        Files.move(log, directory.resolve("app.log-20270101")), FileTime.fromMillis(1_000));
+    Files.setLastModifiedTime(
+        Files.createFile(directory.resolve("app.log-20270102")), FileTime.fromMillis(2_000));
+    write(log, "");
+    assertEquals("", drain());
+    write(directory.resolve("app.log-20270103"), "one\n");
+    assertEquals("one\n", drain());
+  }
+
+  @Test
+  void theDatedFilesThatALinkHasSkippedAreShipped() throws IOException {
+    Path real = Files.createDirectory(directory.resolve("real"));
+    Files.createSymbolicLink(log, Files.move(log, real.resolve("job-2027-01-01.txt")));
+    assertEquals("", drain());
+    write(real.resolve("job-2027-01-02.txt"), "two\n");
+    write(real.resolve("job-2027-01-03.txt"), "three\n");
+    Files.delete(log);
+    Files.createSymbolicLink(log, real.resolve("job-2027-01-03.txt"));
+    assertEquals("two\nthree\n", drain());
+    assertEquals(List.of(), gaps);
+  }
+
+  @Test
+  void aLinkThatIsReplacedByAnEqualOneShipsNothingTwice() throws IOException {
+    Files.createSymbolicLink(log, Files.move(log, rotated));
+    assertEquals("", drain());
+    Files.delete(log);
+    assertEquals("", drain());
+    Files.createSymbolicLink(log, rotated);
+    write(log, "two\n");
+    assertEquals("two\n", drain());
+    assertEquals(List.of(), gaps);
+  }
+
+  @Test
+  void separateLogsWithNumberedNamesAreReportedAndNotShippedAgain() throws IOException {
+    Path second = Files.move(log, directory.resolve("app.log.2"));
+    Path first = Files.writeString(directory.resolve("app.log.1"), "other\n");
+    Files.setLastModifiedTime(second, FileTime.fromMillis(1_000));
+    Files.setLastModifiedTime(first, FileTime.fromMillis(2_000));
+    assertEquals("other\n", drain());
+    write(second, "two\n");
+    assertEquals("", drain());
+    assertTrue(gaps.get(0).contains("may be separate logs"), gaps.toString());
+  }
+
+  @Test
+  void aWriteToAnyEarlierCopyIsReported() throws IOException {
+    Path oldest = Files.move(log, directory.resolve("app.log.2"));
+    Files.setLastModifiedTime(oldest, FileTime.fromMillis(1_000));
+    Files.setLastModifiedTime(
+        Files.writeString(directory.resolve("app.log.1"), "two\n"), FileTime.fromMillis(2_000));
+    Files.setLastModifiedTime(
+        Files.writeString(directory.resolve("app.log.3"), "old\n"), FileTime.fromMillis(0));
+    write(log, "three\n");
+    assertEquals("two\nthree\n", drain());
+    write(directory.resolve("app.log.3"), "late\n");
+    assertEquals("", drain());
+    assertEquals(1, gaps.size(), gaps.toString());
   }
 
   @Test

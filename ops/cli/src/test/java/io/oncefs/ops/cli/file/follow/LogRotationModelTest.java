@@ -38,10 +38,16 @@ class LogRotationModelTest {
     TWO_KINDS
   }
 
+  private enum Trouble {
+    NONE,
+    DELETED_COPIES,
+    REPOINTED_LINKS
+  }
+
   @Test
   void everyLineIsShippedOnceAndInOrder() throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
-      Run run = new Run(seed, false);
+      Run run = new Run(seed, Trouble.NONE);
       run.play();
       assertEquals(run.written.toString(), run.shipped.toString(), run.toString());
       assertEquals(List.of(), run.gaps, run.toString());
@@ -52,7 +58,7 @@ class LogRotationModelTest {
   void linesOfDeletedCopiesAreReportedAndTheOthersShipped() throws IOException {
     int lossy = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
-      Run run = new Run(seed, true);
+      Run run = new Run(seed, Trouble.DELETED_COPIES);
       run.play();
       List<String> shipped = run.shipped.toString().lines().toList();
       List<String> written = run.written.toString().lines().toList();
@@ -66,11 +72,34 @@ class LogRotationModelTest {
     assertTrue(lossy > 0, "no schedule lost a copy");
   }
 
+  /** A reader that was away may not know where a link has led, but must then say so. */
+  @Test
+  void aLinkThatIsPointedElsewhereLosesNoLineSilently() throws IOException {
+    int undisturbed = 0;
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Run run = new Run(seed, Trouble.REPOINTED_LINKS);
+      run.play();
+      List<String> shipped = run.shipped.toString().lines().toList();
+      List<String> written = run.written.toString().lines().toList();
+      assertEquals(written.stream().filter(shipped::contains).toList(), shipped, run.toString());
+      assertTrue(shipped.equals(written) || !run.gaps.isEmpty(), run.toString());
+      if (run.watchesLinks) {
+        undisturbed++;
+        assertEquals(written, shipped, run.toString());
+        assertEquals(List.of(), run.gaps, run.toString());
+      }
+    }
+    assertTrue(undisturbed > 0);
+  }
+
   /** One schedule. The cluster is a string and two sequence numbers. */
   private final class Run implements RotatedLog.Pauses {
     final StringBuilder written = new StringBuilder();
     final StringBuilder shipped = new StringBuilder();
     final List<String> gaps = new ArrayList<>();
+
+    /** Whether the reader is never restarted, and sees every change of the link at once. */
+    final boolean watchesLinks;
 
     private final List<String> trace = new ArrayList<>();
     private final Random random;
@@ -78,7 +107,12 @@ class LogRotationModelTest {
     private final Lines lines;
     private final List<Mode> modes;
     private final CopyMode copyMode;
-    private final RotatedLog files;
+    private final Trouble trouble;
+    private final Setup setup;
+    private final Path root;
+    private final LogLink link;
+    private RotatedLog files;
+    private int targets;
     private final int recordBytes;
 
     private LogReader reader;
@@ -89,10 +123,13 @@ class LogRotationModelTest {
     private int lineCount;
     private String restOfLine = "";
 
-    Run(int seed, boolean deletesCopies) throws IOException {
+    Run(int seed, Trouble trouble) throws IOException {
       this.random = new Random(seed * 0x9E3779B97F4A7C15L);
-      this.deletesCopies = deletesCopies;
-      this.lines = deletesCopies || random.nextBoolean() ? Lines.NUMBERED : pick(Lines.values());
+      this.trouble = trouble;
+      this.deletesCopies = trouble == Trouble.DELETED_COPIES;
+      this.watchesLinks = trouble == Trouble.REPOINTED_LINKS && random.nextBoolean();
+      this.lines =
+          trouble != Trouble.NONE || random.nextBoolean() ? Lines.NUMBERED : pick(Lines.values());
       Mode mode = pick(Mode.values());
       if (lines == Lines.NUMBERED) {
         modes = random.nextBoolean() ? List.of(mode) : List.of(Mode.values());
@@ -101,16 +138,21 @@ class LogRotationModelTest {
         modes = List.of(mode);
         copyMode = mode == Mode.COPY ? CopyMode.CUMULATIVE : CopyMode.DISTINCT;
       }
-      Setup setup =
+      this.setup =
           new Setup(
               pick(Compress.values()),
               random.nextBoolean(),
               random.nextBoolean(),
               deletesCopies ? 1 + random.nextInt(3) : STEPS,
               random.nextBoolean());
-      this.files = new RotatedLog(Files.createTempDirectory(directory, "run"), setup);
-      this.recordBytes = deletesCopies || random.nextBoolean() ? 64 : 4;
-      trace.add("seed " + seed + ": " + List.of(lines, modes, setup, recordBytes));
+      this.root = Files.createTempDirectory(directory, "run");
+      this.files = new RotatedLog(Files.createDirectory(root.resolve("first")), setup);
+      LogLink.Kind[] kinds = LogLink.Kind.values();
+      LogLink.Kind kind =
+          kinds[random.nextInt(trouble == Trouble.REPOINTED_LINKS ? 1 : 0, kinds.length)];
+      this.link = new LogLink(kind, root.resolve("links/web.log"), files.log, files.millis);
+      this.recordBytes = trouble != Trouble.NONE || random.nextBoolean() ? 64 : 4;
+      trace.add("seed " + seed + ": " + List.of(lines, modes, setup, recordBytes, kind));
     }
 
     private <T> T pick(T[] values) {
@@ -130,6 +172,13 @@ class LogRotationModelTest {
             trace.add("rotated");
           }
           case 2 -> outage = !outage;
+          case 4 -> {
+            if (trouble == Trouble.REPOINTED_LINKS) {
+              pointElsewhere();
+            } else {
+              mayWrite();
+            }
+          }
           case 3 -> files.millis += 2 * LogReader.SETTLE_MILLIS;
           default -> mayWrite();
         }
@@ -141,10 +190,34 @@ class LogRotationModelTest {
       files.close();
     }
 
+    /**
+     * The program continues in a new directory, at least two seconds after the last such change.
+     */
+    private void pointElsewhere() throws IOException {
+      trace.add("point elsewhere");
+      files.millis += 2_000;
+      watchLinks();
+      files.close();
+      files =
+          new RotatedLog(
+              Files.createDirectory(root.resolve("next" + targets++)),
+              "app.log",
+              setup,
+              files.millis);
+      link.pointAt(files.log, ++files.millis);
+      watchLinks();
+    }
+
+    private void watchLinks() throws IOException {
+      if (watchesLinks || !outage) {
+        reader.watchLinks();
+      }
+    }
+
     @Override
     public void mayWrite() throws IOException {
       int choice = random.nextInt(5);
-      if (choice == 0 && restOfLine.isEmpty() && !deletesCopies) {
+      if (choice == 0 && restOfLine.isEmpty() && trouble == Trouble.NONE) {
         String line = nextLine();
         int cut = 1 + random.nextInt(line.length() - 1);
         write(line.substring(0, cut));
@@ -158,8 +231,8 @@ class LogRotationModelTest {
     @Override
     public void mayNotWrite() throws IOException {
       for (int polls = outage ? 0 : random.nextInt(4); polls > 0; polls--) {
-        poll(random.nextInt(8) == 0);
-        if (random.nextInt(6) == 0) {
+        poll(random.nextInt(8) == 0 && !watchesLinks);
+        if (random.nextInt(6) == 0 && !watchesLinks) {
           restart();
         }
       }
@@ -167,7 +240,7 @@ class LogRotationModelTest {
 
     @Override
     public void beforeTruncation() throws IOException {
-      if (random.nextInt(3) > 0 || files.content().isEmpty() || deletesCopies) {
+      if (random.nextInt(3) > 0 || files.content().isEmpty() || trouble != Trouble.NONE) {
         mayNotWrite();
         return;
       }
@@ -183,7 +256,9 @@ class LogRotationModelTest {
 
     private String nextLine() {
       return switch (lines) {
-        case NUMBERED -> "<" + ++lineCount + ">\n";
+        // Half a copy of a new target must not equal the beginning of the former one.
+        case NUMBERED ->
+            "<" + ++lineCount + (trouble == Trouble.REPOINTED_LINKS ? ">.....\n" : ">\n");
         case IDENTICAL -> "ping\n";
         case TWO_KINDS -> random.nextBoolean() ? "up\n" : "no\n";
       };
@@ -211,7 +286,7 @@ class LogRotationModelTest {
       }
       reader =
           new LogReader(
-              new LogDirectory(files.log, List.of()),
+              new LogDirectory(link.path, List.of()),
               position.generation(),
               Fingerprint.ofTail(
                   position.offset(), shipped.substring(generationStart).getBytes(UTF_8)),
@@ -235,7 +310,7 @@ class LogRotationModelTest {
         position = reader.position();
         shipped.append(bytes);
         assertTrue(
-            deletesCopies
+            trouble != Trouble.NONE
                 ? shipped.indexOf(bytes) == shipped.length() - bytes.length()
                 : written.indexOf(shipped.toString()) == 0,
             this::toString);

@@ -103,11 +103,13 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     Set<String> started =
         servers.start(Stream.concat(toRestart.stream(), created.stream()).toList(), steps);
     for (String each : existing) {
-      String outcome = started.contains(each) ? "started" : FAILED;
+      String outcome = started.contains(each) ? servers.checkDisks(each, "started") : FAILED;
       servers.addRow(grid, each, toRestart.contains(each) ? outcome : "nothing");
     }
     for (String each : created) {
-      servers.addRow(grid, each, started.contains(each) ? "formatted and started" : FAILED);
+      String outcome =
+          started.contains(each) ? servers.checkDisks(each, "formatted and started") : FAILED;
+      servers.addRow(grid, each, outcome);
     }
     options.output().print(grid);
     lost.forEach(each -> steps.addFailure(lost(home, each)));

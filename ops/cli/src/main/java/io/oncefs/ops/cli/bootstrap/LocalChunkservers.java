@@ -37,6 +37,7 @@ final class LocalChunkservers {
   private final @Nullable String host;
   private final OutputOptions options;
   private final Daemons daemons;
+  private final ListedDisks disks;
 
   /**
    * Creates the view without reading the directory.
@@ -51,6 +52,7 @@ final class LocalChunkservers {
     this.host = host;
     this.options = options;
     this.daemons = new Daemons(home);
+    this.disks = new ListedDisks(home, quorum, options::say);
   }
 
   List<String> names() throws IOException {
@@ -255,11 +257,7 @@ final class LocalChunkservers {
    * @return its name
    */
   String create(@Nullable Integer requestedPort) throws IOException, CommandFailure {
-    if (!names().isEmpty()
-        && !ConfigOptions.of(home.configuration(), Section.CHUNKSERVER)
-            .daemon()
-            .text("oncefs.chunkserver.dirs")
-            .isBlank()) {
+    if (!names().isEmpty() && disks.exist()) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           "oncefs.chunkserver.dirs lists the disks of "
@@ -293,6 +291,16 @@ final class LocalChunkservers {
 
   private static List<Integer> ports(int first) {
     return IntStream.range(first, first + ChunkserverPorts.COUNT).boxed().toList();
+  }
+
+  /**
+   * Warns of the failed disks of a chunkserver that has just started, and adds them to {@code
+   * done}.
+   */
+  String checkDisks(String name, String done)
+      throws IOException, CommandFailure, InterruptedException {
+    return ListedDisks.qualify(
+        done, disks.warnOfFailed(name, ChunkserverPorts.http(address(name))));
   }
 
   /** Adds a chunkserver's row to the table. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Parameters;
             + " servers to restart.",
     footer = "oncefs rolling-restart --dir /data/oncefs")
 public final class RollingRestartCommand implements Callable<Integer> {
+  private static final String RESTARTED = "restarted";
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(90);
 
   private static final Duration REPLICATION_TIMEOUT = Duration.ofMinutes(10);
@@ -100,7 +102,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
     for (String each : chunkservers.names()) {
       if (wanted.contains(each)) {
         gate.awaitChunkserver(each, chunkservers.address(each), REPLICATION_TIMEOUT);
-        restart(home, chunkservers.launch(each), grid);
+        restartChunkserver(home, quorum, chunkservers.launch(each), grid);
       }
     }
     for (String each : home.gateways()) {
@@ -183,7 +185,30 @@ public final class RollingRestartCommand implements Callable<Integer> {
     }
   }
 
+  /** Fails if the restart cost a disk, so that the same mistake does not go on to other hosts. */
+  private void restartChunkserver(DeploymentHome home, Quorum quorum, LaunchSpec launch, Grid grid)
+      throws IOException, InterruptedException, CommandFailure {
+    ListedDisks disks = new ListedDisks(home, quorum, options::say);
+    Set<String> served = disks.serving(launch.http());
+    Long pid = restart(home, launch);
+    Set<String> failed = disks.warnOfFailed(launch.name(), launch.http());
+    List<String> lost = failed.stream().filter(served::contains).toList();
+    if (!lost.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.UNHEALTHY,
+          launch.name() + " came back without " + String.join(", ", lost),
+          "tail " + ShellQuote.of(home.log(launch.name())));
+    }
+    grid.row(launch.name(), pid, ListedDisks.qualify(RESTARTED, failed));
+  }
+
   private void restart(DeploymentHome home, LaunchSpec launch, Grid grid)
+      throws IOException, InterruptedException, CommandFailure {
+    grid.row(launch.name(), restart(home, launch), RESTARTED);
+  }
+
+  /** Restarts a server, waits until it is ready, and returns its process id. */
+  private @Nullable Long restart(DeploymentHome home, LaunchSpec launch)
       throws IOException, InterruptedException, CommandFailure {
     Daemons daemons = new Daemons(home);
     options.say("restarting " + launch.name());
@@ -202,6 +227,6 @@ public final class RollingRestartCommand implements Callable<Integer> {
           "tail " + ShellQuote.of(home.log(launch.name())),
           timeout);
     }
-    grid.row(launch.name(), daemons.pid(launch.name()).orElse(null), "restarted");
+    return daemons.pid(launch.name()).orElse(null);
   }
 }

@@ -17,6 +17,7 @@ import io.oncefs.ops.daemon.ChunkStores;
 import io.oncefs.ops.daemon.ProcessShares;
 import io.oncefs.ops.daemon.RunningChunkserver;
 import io.oncefs.ops.http.AdminGuard;
+import io.oncefs.ops.http.view.DiskRow;
 import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.wire.security.Credentials;
@@ -84,6 +85,12 @@ public final class ChunkserverCommand implements Callable<Integer> {
                   : ", http://")
               + server.httpAddress()
               + "/");
+      for (DiskRow each : server.disks()) {
+        if (!each.failure().isEmpty()) {
+          options.say(
+              "warning: it runs without the disk " + each.directory() + ": " + each.failure());
+        }
+      }
       Optional<String> refused = ShutdownSignal.awaitOr(rejection, cleanedUp);
       if (refused.isPresent()) {
         throw new CommandFailure(

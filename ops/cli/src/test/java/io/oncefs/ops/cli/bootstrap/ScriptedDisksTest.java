@@ -63,7 +63,10 @@ class ScriptedDisksTest {
           StandardOpenOption.APPEND);
       int port = new Ports().freeRange(9);
       try {
-        assertEquals(0, script("add-chunkserver", "--port", String.valueOf(port)).exit());
+        CommandResult added = script("add-chunkserver", "--port", String.valueOf(port));
+        assertEquals(0, added.exit());
+        assertTrue(added.err().contains("runs without the disk " + unformatted), added.err());
+        assertTrue(added.out().contains("started, 1 disk out of service"), added.out());
         awaitOutput("(" + unformatted + ") failed", "cluster", "health");
         awaitOutput(second.toString(), "server", "ls");
         assertTrue(
@@ -88,6 +91,7 @@ class ScriptedDisksTest {
         script("stop");
         CommandResult again = script("add-chunkserver", "--existing");
         assertTrue(again.out().contains("started"), again.out() + again.err());
+        assertTrue(again.err().contains("runs without the disk " + unformatted), again.err());
       } finally {
         script("stop");
       }

@@ -9,6 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +19,18 @@ import org.jspecify.annotations.Nullable;
  * with the process.
  */
 public final class DirectoryLock implements AutoCloseable {
-  private final FileChannel file;
+  /**
+   * The lock files that this process holds. Closing any descriptor of a file releases the process's
+   * lock on it, so these must not be opened again.
+   */
+  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
-  private DirectoryLock(FileChannel file) {
+  private final Path path;
+  private final FileChannel file;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  private DirectoryLock(Path path, FileChannel file) {
+    this.path = path;
     this.file = file;
   }
 
@@ -29,7 +41,19 @@ public final class DirectoryLock implements AutoCloseable {
    * @throws DirectoryInUse if it is already held
    */
   public static DirectoryLock take(Path directory, String name) throws IOException {
-    Path path = directory.resolve(name);
+    Path path = directory.toRealPath().resolve(name);
+    if (!HELD.add(path)) {
+      throw new DirectoryInUse(directory, Long.toString(ProcessHandle.current().pid()));
+    }
+    try {
+      return new DirectoryLock(path, lock(directory, path));
+    } catch (IOException | RuntimeException failed) {
+      HELD.remove(path);
+      throw failed;
+    }
+  }
+
+  private static FileChannel lock(Path directory, Path path) throws IOException {
     FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       if (tryLock(file) == null) {
@@ -39,7 +63,7 @@ public final class DirectoryLock implements AutoCloseable {
       file.write(
           ByteBuffer.wrap(
               Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8)));
-      return new DirectoryLock(file);
+      return file;
     } catch (IOException failed) {
       closeQuietly(file, failed);
       throw failed;
@@ -69,6 +93,12 @@ public final class DirectoryLock implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    file.close();
+    if (closed.compareAndSet(false, true)) {
+      try {
+        file.close();
+      } finally {
+        HELD.remove(path);
+      }
+    }
   }
 }

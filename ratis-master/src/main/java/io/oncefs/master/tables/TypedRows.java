@@ -1,5 +1,6 @@
 package io.oncefs.master.tables;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,15 @@ final class TypedRows<K, V> implements Rows<K, V> {
 
   @Override
   public List<@Nullable V> getAll(List<K> wanted) {
-    return bytes.getAll(wanted.stream().map(keys::stored).toList(), values);
+    List<byte[]> stored = wanted.stream().map(keys::stored).toList();
+    if (cached) {
+      return bytes.getAll(stored, values);
+    }
+    List<@Nullable V> found = new ArrayList<>(stored.size());
+    for (byte @Nullable [] row : bytes.getAll(stored)) {
+      found.add(row == null ? null : values.decode(row));
+    }
+    return found;
   }
 
   @Override

@@ -2,12 +2,14 @@ package io.oncefs.master.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -512,5 +514,17 @@ public abstract class TableStoreContract {
 
   private static List<String> texts(Map<Long, String> rows) {
     return rows.entrySet().stream().map(row -> row.getKey() + row.getValue()).toList();
+  }
+
+  @Test
+  void rowsOfAnUncachedTableAreDecodedForEachRead() {
+    apply(() -> files.put(1L, "v"));
+    try (ReadView view = store.view()) {
+      Rows<Long, String> rows = view.rows(FILES.uncached());
+      List<@Nullable String> first = rows.getAll(List.of(1L, 2L));
+
+      assertEquals(Arrays.asList("v", null), first);
+      assertNotSame(first.get(0), rows.getAll(List.of(1L)).get(0));
+    }
   }
 }

@@ -161,7 +161,17 @@ public final class Failures {
     long shorter = requestNanos - allowedNanos;
     return shorter >= 0 && shorter <= Math.max(requestNanos / 100, 200_000_000)
         ? "within the request timeout of " + duration(requestNanos)
-        : "within " + duration(Math.max(0, allowedNanos));
+        : "within " + approximately(Math.max(0, allowedNanos));
+  }
+
+  /** Formats a measured time, rounded up to two significant digits or to whole seconds. */
+  private static String approximately(long nanos) {
+    long unit = 1;
+    while (nanos / unit >= 100 && unit < 1_000_000_000L) {
+      unit *= 10;
+    }
+    long rounded = (nanos + unit - 1) / unit * unit;
+    return (rounded - nanos < 1_000_000 ? "" : "about ") + duration(rounded);
   }
 
   /** Formats a timeout in seconds if they are whole, and otherwise in milliseconds. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failures;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.client.session.common.StallReporter;
@@ -283,5 +284,13 @@ class MasterClientTest {
 
   private static Failure failureOf(CompletableFuture<?> failed) {
     return failed.handle((value, thrown) -> OperationFailed.failureOf(thrown)).join();
+  }
+
+  @Test
+  void aTimeoutIsReportedAsARoundFigure() {
+    long request = 30_000_000_000L;
+    assertEquals("within about 10 s", Failures.within(9_987_000_000L, request));
+    assertEquals("within 1500 ms", Failures.within(1_499_900_000L, request));
+    assertEquals("within the request timeout of 30 s", Failures.within(request - 1, request));
   }
 }

@@ -95,6 +95,11 @@ public record Failure(
     return new Failure(kind, message, detail, null);
   }
 
+  /** Returns whether the masters refused to open a tail, so that the last chunk is sealed. */
+  public boolean isRefusalToGrow() {
+    return kind == Kind.FINISHED || kind == Kind.QUOTA_EXCEEDED;
+  }
+
   /** Returns whether the request got no final answer, so that repeating it may succeed. */
   public boolean isTransient() {
     return kind == Kind.UNAVAILABLE || kind == Kind.STALE || kind == Kind.DEADLINE_EXCEEDED;

@@ -35,7 +35,7 @@ final class SessionTerminator<T> {
    * @param last the last tail that the session used, or null if it had none
    */
   Failure noTail(Failure failure, @Nullable Tail last) {
-    if (failure.kind() == Kind.FINISHED || failure.kind() == Kind.QUOTA_EXCEEDED) {
+    if (failure.isRefusalToGrow()) {
       // The masters refuse only when the last tail is sealed, so its records are final.
       return searchAll(failure);
     }

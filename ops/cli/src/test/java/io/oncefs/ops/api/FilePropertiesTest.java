@@ -15,8 +15,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.Appender;
 import io.oncefs.client.FileBuilder;
 import io.oncefs.client.FileCondition;
+import io.oncefs.client.FileFinished;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.InvalidArgument;
@@ -355,5 +357,24 @@ class FilePropertiesTest {
 
   private int replicas(String path) throws IOException {
     return fs.locations(path, 0, 1).get(0).servers().size();
+  }
+
+  @Test
+  void aFencedWriterLearnsItsOutcomeInAFinishedFileThatWasTrimmed() throws Exception {
+    fs.create("/fenced");
+    long id = fs.stat("/fenced").id();
+    try (OnceFs other = OnceFs.connect(CLUSTER.masters());
+        Appender fenced = other.appender("/fenced").writer("w").open()) {
+      fenced.append(utf8("a"));
+      fs.seal(id);
+      fs.appender("/fenced").writer("w").open().close();
+      fs.append("/fenced", utf8("b"));
+      fs.seal(id);
+      fs.append("/fenced", utf8("c"));
+      fs.finish("/fenced");
+      fs.trim("/fenced", 2);
+
+      assertThrows(FileFinished.class, () -> fenced.append(utf8("d")));
+    }
   }
 }

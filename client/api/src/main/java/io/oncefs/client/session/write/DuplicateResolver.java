@@ -137,7 +137,7 @@ final class DuplicateResolver {
       Failure unknown = unknown(sequence, problem, ifAbsent);
       boolean freed =
           failure.kind() == Failure.Kind.TRUNCATED || failure.kind() == Failure.Kind.RECORD_TRIMMED;
-      if (freed && isFence(ifAbsent)) {
+      if (freed && (isFence(ifAbsent) || ifAbsent.isRefusalToGrow())) {
         context.when(
             successors.ruleOut(sequence, firstChunk),
             absent -> context.fail(ticket.outcome(), ifAbsent),

@@ -83,13 +83,9 @@ public final class SharedWriterSession {
         .thenApply(WriterRow::lastSequence)
         .exceptionallyCompose(
             thrown ->
-                hasNoTail(OperationFailed.failureOf(thrown))
+                OperationFailed.failureOf(thrown).isRefusalToGrow()
                     ? readSealedSequence()
                     : CompletableFuture.failedFuture(thrown));
-  }
-
-  private static boolean hasNoTail(Failure failure) {
-    return failure.kind() == Failure.Kind.FINISHED || failure.kind() == Failure.Kind.QUOTA_EXCEEDED;
   }
 
   private CompletableFuture<Long> readSealedSequence() {
@@ -163,7 +159,7 @@ public final class SharedWriterSession {
 
     /** A file that is finished or over its quota may have the record already. */
     private CompletableFuture<Result> answerWithoutTail(Failure failure) {
-      if (!hasNoTail(failure)) {
+      if (!failure.isRefusalToGrow()) {
         return OperationFailed.future(failure);
       }
       return readSealedSequence()

@@ -23,12 +23,14 @@ public final class RetryPolicy {
   private static final long BACKOFF_FIRST_NANOS = 4_000_000L;
   private static final long BACKOFF_CAP_NANOS = 1_000_000_000L;
   private static final int MOVED_MAX = 3;
+  private static final int QUOTA_RETRIES_MAX = 2;
   private static final long AWAITING_TAIL = Long.MAX_VALUE;
 
   private final Backoff backoff;
   private long retryNanos = Long.MIN_VALUE;
   private int brokenConnections;
   private int movedReplies;
+  private int quotaRetries;
   private int tailsWithoutProgress;
   private boolean pauseOnSameTail;
 
@@ -50,6 +52,7 @@ public final class RetryPolicy {
   /** Resets the policy after an outcome has arrived. */
   public void onProgress() {
     backoff.reset();
+    quotaRetries = 0;
     brokenConnections = 0;
     movedReplies = 0;
     tailsWithoutProgress = 0;
@@ -111,6 +114,14 @@ public final class RetryPolicy {
     } else if (retryNanos == AWAITING_TAIL) {
       retryNanos = pauseOnSameTail ? nowNanos + backoff.nextNanos() : nowNanos;
     }
+  }
+
+  /**
+   * Decides whether to ask again for a tail that a quota refused. The masters refuse all who ask
+   * while another writer's record waits that is too large, and then forget that record.
+   */
+  public boolean retriesQuota(Failure failure) {
+    return failure.kind() == Failure.Kind.QUOTA_EXCEEDED && quotaRetries++ < QUOTA_RETRIES_MAX;
   }
 
   /** Returns how long to wait before the next tail lookup. */

@@ -8,6 +8,7 @@ import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.InvariantBroken;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
@@ -177,11 +178,18 @@ public final class WriterSession<T> {
     }
     lastProblem = failure.message();
     lookupTimeout.onTimeout();
-    switch (failure.kind()) {
-      case UNAVAILABLE, STALE, DEADLINE_EXCEEDED ->
-          tailLookup.onFailure(nowNanos + retryPolicy.tailPauseNanos());
-      default -> stopped = terminator.noTail(failure, tail);
+    if (failure.isTransient() || (isFirstRecordSmall() && retryPolicy.retriesQuota(failure))) {
+      tailLookup.onFailure(nowNanos + retryPolicy.tailPauseNanos());
+    } else {
+      stopped = terminator.noTail(failure, tail);
     }
+  }
+
+  /** Whether the next record fits a tail like the last one, so that it did not ask for more. */
+  private boolean isFirstRecordSmall() {
+    PendingRecord<T> first = window.first();
+    long capacity = tail == null ? Limits.CHUNK_BYTES_MIN : tail.info().description().capacity();
+    return first != null && first.record().bytes().length() <= capacity;
   }
 
   /** Handles the reply to a {@link Send}. */

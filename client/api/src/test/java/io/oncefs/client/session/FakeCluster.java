@@ -61,6 +61,9 @@ public final class FakeCluster {
 
   public boolean tooFewServers;
 
+  /** How many more requests for a tail a quota refuses. */
+  public int quotaRefusals;
+
   /** Whether chunks cannot be sealed, as when no replica answers. */
   boolean sealsFail;
 
@@ -204,6 +207,10 @@ public final class FakeCluster {
     FakeChunk last = chunks.isEmpty() ? null : tail();
     if (last != null && last.sealedAt == null) {
       return new MasterReply.Chunk(last.info());
+    }
+    if (quotaRefusals > 0) {
+      quotaRefusals--;
+      return failed(MasterReply.Failed.Code.QUOTA_EXCEEDED, "no room for the waiting record");
     }
     ChunkId lastId = last == null ? null : last.id();
     if (!java.util.Objects.equals(lastId, open.predecessor())) {

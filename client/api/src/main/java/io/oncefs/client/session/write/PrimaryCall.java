@@ -81,7 +81,7 @@ final class PrimaryCall<R extends ChunkReply> {
 
   /** The lookup may have been another caller's, with an earlier deadline. */
   private void onNoTail(TailRequest wanted, Failure failure) {
-    if (!failure.isTransient()) {
+    if (!failure.isTransient() && !retryPolicy.retriesQuota(failure)) {
       fail(failure);
       return;
     }

@@ -620,4 +620,22 @@ class AppendSessionTest {
     world.await(world.client.end());
     assertEquals(1, world.cluster.grantsReturned);
   }
+
+  @Test
+  void survivesAQuotaRefusalThatAnotherWritersRecordCaused() {
+    world.cluster.quotaRefusals = 1;
+    AppendSession appender = world.named("w");
+    for (int i = 0; i < 5; i++) {
+      world.cluster.tail().seal();
+      world.cluster.tail().primaryKnowsSeal = true;
+      world.cluster.quotaRefusals = 1;
+      world.await(appender.append(World.bytes("a")));
+    }
+
+    world.cluster.tail().seal();
+    world.cluster.tail().primaryKnowsSeal = true;
+    world.cluster.quotaRefusals = Integer.MAX_VALUE;
+    world.awaitFailure(Failure.Kind.QUOTA_EXCEEDED, appender.append(World.bytes("b")));
+    assertEquals("aaaaa", world.content());
+  }
 }

@@ -228,6 +228,7 @@ final class TableQueries {
         listings.children(
             new FileTree(rows), directory, request.startAfter(), max + (staging == null ? 1 : 2));
     return page(
+        rows,
         staging == null
             ? children
             : children.stream().filter(each -> !each.name().equals(staging)).toList(),
@@ -236,7 +237,7 @@ final class TableQueries {
   }
 
   private static MasterReply page(
-      List<FileRow> children, MasterRequest.ListDirectory request, int max) {
+      RowSource rows, List<FileRow> children, MasterRequest.ListDirectory request, int max) {
     String prefix = request.path().equals("/") ? "/" : request.path() + "/";
     RevisionIndex revisions = new RevisionIndex(rows);
     List<FileStatus> entries =

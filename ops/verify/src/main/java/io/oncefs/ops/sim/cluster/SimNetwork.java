@@ -4,6 +4,7 @@ import static io.oncefs.common.Checks.invariant;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.WriterId;
 import io.oncefs.ops.check.DurabilityOracle;
 import io.oncefs.ops.sim.coverage.CoverageObserver;
 import io.oncefs.protocol.ChunkReply;
@@ -41,6 +42,7 @@ public final class SimNetwork {
   private final Map<ConnectionKey, SimConnection<ChunkRequest, ChunkReply>> chunkConnections =
       new LinkedHashMap<>();
   private final Set<Cut> cuts = new HashSet<>();
+  private final Map<WriterId, Long> appendsSent = new HashMap<>();
   private final CoverageObserver coverage;
   private final DurabilityOracle durabilityOracle;
   private Consumer<String> fencedListener = address -> {};
@@ -127,6 +129,11 @@ public final class SimNetwork {
     return !cuts.isEmpty() && cuts.contains(new Cut(from, to));
   }
 
+  /** Returns how many append requests a writer has sent, including retries. */
+  public long appendsSent(WriterId writer) {
+    return appendsSent.getOrDefault(writer, 0L);
+  }
+
   /** Returns a process's transport to the chunkservers. */
   ChunkCalls chunkCalls(SimProcess from) {
     return new ChunkCalls() {
@@ -153,6 +160,9 @@ public final class SimNetwork {
       ChunkRequest request,
       long timeoutNanos,
       CallListener<ChunkReply> listener) {
+    if (request instanceof ChunkRequest.Append append) {
+      appendsSent.merge(append.writer(), 1L, Long::sum);
+    }
     ConnectionKey key = new ConnectionKey(from.address(), to.address(), to.store(), request.lane());
     SimConnection<ChunkRequest, ChunkReply> connection = chunkConnections.get(key);
     if (connection == null || connection.isBroken()) {

@@ -65,7 +65,7 @@ final class MirrorOracle {
   final Map<FileId, Copy> copies = new LinkedHashMap<>();
 
   private final SimCluster sourceCluster;
-  private final SimCluster targetCluster;
+  final SimCluster targetCluster;
   private final String targetRoot;
   private final ActorWorkload.Run run;
   private final Map<FileId, FileId> sourceOf = new HashMap<>();

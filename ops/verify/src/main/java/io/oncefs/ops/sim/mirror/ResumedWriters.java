@@ -80,6 +80,7 @@ final class ResumedWriters {
         i < Math.min(appends.size(), copied + RECORDS_MAX);
         i++) {
       IdempotencyRecord record = recordOf(appends.get(i));
+      long sentBefore = oracle.targetCluster.network.appendsSent(writer);
       CompletableFuture<Appended> sent =
           appender.append(
               record.sequence(), appends.get(i).payload(), ChunkRequest.AppendRecord.ANY_LENGTH);
@@ -98,10 +99,11 @@ final class ResumedWriters {
       Appended result = run.await(sent, what);
       oracle.hitIf(
           true, i < copied ? CoverageProbe.MIRROR_DUPLICATE : CoverageProbe.MIRROR_RESUMED);
-      // A new record counts as a duplicate too if a seal made the client send it again.
+      // A new record counts as a duplicate only if a seal made the client send it again.
+      boolean resent = oracle.targetCluster.network.appendsSent(writer) > sentBefore + 1;
       if (i < copied
           ? !result.duplicate() || result.offset() != record.offset()
-          : result.offset() < copy.length()) {
+          : (result.duplicate() && !resent) || result.offset() < copy.length()) {
         run.anomaly(record + " got " + result + " from " + copy);
       }
     }

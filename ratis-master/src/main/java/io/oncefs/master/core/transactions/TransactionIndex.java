@@ -94,6 +94,18 @@ public final class TransactionIndex {
     return rows.rows(TransactionTables.UNCOMMITTED).get(new Numbered(name, sequence)) != null;
   }
 
+  /**
+   * Returns whether a mirror has copied a later sequence of a name without the outcome of this one.
+   */
+  boolean isUnknown(String name, long sequence) {
+    return Scans.values(
+            rows.rows(TransactionTables.UNKNOWN)
+                .scan(new Numbered(name, sequence + 1), new Numbered(name, Long.MAX_VALUE)),
+            1)
+        .stream()
+        .anyMatch(before -> before < sequence);
+  }
+
   /** Describes a named commit, with the sequences that were aborted since an earlier one. */
   NamedCommit commitAfter(long earlier, TransactionStatus commit) {
     String name = commit.name();

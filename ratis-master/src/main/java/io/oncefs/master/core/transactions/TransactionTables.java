@@ -64,6 +64,13 @@ final class TransactionTables {
   static final TableSpec<Numbered, Present> UNCOMMITTED =
       new TableSpec<>("transactions-uncommitted", BY_NAME.keys(), Keys.PRESENT);
 
+  /**
+   * The ranges of sequences whose outcomes a mirror did not copy, because too many were aborted.
+   * The key is the sequence after a range, and the value is the one before it.
+   */
+  static final TableSpec<Numbered, Long> UNKNOWN =
+      new TableSpec<>("transactions-unknown", BY_NAME.keys(), Keys.NUMBER);
+
   /** The counter of each outcome. */
   static final Map<State, Counter> OUTCOMES =
       Map.of(
@@ -131,6 +138,14 @@ final class TransactionTables {
               aborted.scan(new Numbered(name, after + 1), new Numbered(name, commit.sequence())),
               Integer.MAX_VALUE)
           .forEach(aborted::delete);
+    }
+    Table<Numbered, Long> unknown = tables.table(UNKNOWN);
+    Scans.keys(
+            unknown.scan(new Numbered(name, after + 1), new Numbered(name, Long.MAX_VALUE)),
+            Integer.MAX_VALUE)
+        .forEach(unknown::delete);
+    if (commit.aborted().size() == NamedCommit.ABORTED_MAX && commit.aborted().get(0) > after + 1) {
+      unknown.put(new Numbered(name, commit.aborted().get(0)), after);
     }
     commit.aborted().forEach(each -> aborted.put(new Numbered(name, each), Present.HERE));
   }

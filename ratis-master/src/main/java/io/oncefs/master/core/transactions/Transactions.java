@@ -266,6 +266,17 @@ public final class Transactions {
               + " is committed; append its data under a new sequence",
           last.status().sequence());
     }
+    if (index.isUnknown(name, sequence)) {
+      return new Refused(
+          Code.PRECONDITION_FAILED,
+          "sequence "
+              + sequence
+              + " of "
+              + name
+              + " was decided before a failover, and this cluster does not know whether it was"
+              + " committed; look for its data before you append it under a new sequence",
+          last.status().sequence());
+    }
     return sequence == last.status().sequence()
         ? answer(last, false)
         : new Result.Transaction(

@@ -6,6 +6,7 @@ import io.oncefs.master.core.mirror.IncompleteCopies;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.MirrorTables;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.Command;
@@ -24,6 +25,7 @@ import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.mirror.TreeHistory.Piece;
 import io.oncefs.ops.sim.mirror.TreeHistory.Version;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MirrorStatus.Phase;
 import io.oncefs.protocol.TransactionStatus;
 import java.util.ArrayList;
@@ -53,7 +55,10 @@ final class MirrorOracle {
    */
   private record Part(FileId file, long truncations, long offset, long end, boolean inside) {}
 
-  private record Commit(String name, long sequence, List<Part> parts) {}
+  /**
+   * @param listsAborted whether the source's level let it name the aborted sequences before it
+   */
+  private record Commit(String name, long sequence, boolean listsAborted, List<Part> parts) {}
 
   /** A copy as of the last entry at the target. */
   record Copy(FileRow row, CopyRow origin, long length) {}
@@ -174,6 +179,7 @@ final class MirrorOracle {
         new Commit(
             status.name(),
             status.sequence(),
+            sourceCluster.read(rows -> Counters.level(rows).compareTo(FeatureLevel.V9) >= 0),
             ranges.stream().filter(each -> each.length() > 0).map(this::partOf).toList()));
   }
 
@@ -343,7 +349,10 @@ final class MirrorOracle {
     return last;
   }
 
-  /** Returns the sequences of a name that were begun on the source and never committed. */
+  /**
+   * Returns the sequences of a name that were begun on the source and never committed. It leaves
+   * out those that a commit has passed at level 8, which the manual says count as committed.
+   */
   List<Long> uncommitted(String name) {
     return begun.values().stream()
         .filter(each -> each.name().equals(name))
@@ -351,7 +360,10 @@ final class MirrorOracle {
         .filter(
             sequence ->
                 commits.stream()
-                    .noneMatch(each -> each.name().equals(name) && each.sequence() == sequence))
+                    .filter(each -> each.name().equals(name) && each.sequence() >= sequence)
+                    .findFirst()
+                    .map(next -> next.sequence() > sequence && next.listsAborted())
+                    .orElse(true))
         .distinct()
         .sorted()
         .toList();

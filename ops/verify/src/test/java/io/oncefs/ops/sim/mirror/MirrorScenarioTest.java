@@ -24,6 +24,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.MirrorStatus.Activity;
 import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.NamedCommit;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionStatus.State;
@@ -178,6 +179,30 @@ class MirrorScenarioTest {
         Stream.of("job", "other", "arrived").map(north::lastSequence).toList());
     assertEquals(Kind.PRECONDITION_FAILED, north.failureOf(north.begin("job", 2)));
     assertEquals(State.COMMITTED, north.await(north.begin("job", 1)).state());
+  }
+
+  @Test
+  void aCopyRefusesTheSequencesWhoseOutcomesItDidNotGet() {
+    Site east = site(1);
+    Site west = site(2);
+    FileId file = east.create("/logs/a");
+    east.commit("job", 1, 1, file);
+    west.follow(east, "/logs", false);
+    long last = NamedCommit.ABORTED_MAX + 5;
+    for (long sequence = 2; sequence < last; sequence++) {
+      east.await(east.begin("job", sequence));
+    }
+    east.commit("job", last, 1, file);
+    east.commit("job", last + 1, 1, file);
+    west.pause(5);
+
+    west.await(west.promote("/logs"));
+    assertEquals(last + 1, west.lastSequence("job"));
+    for (long sequence = 2; sequence < last; sequence++) {
+      assertEquals(Kind.PRECONDITION_FAILED, west.failureOf(west.begin("job", sequence)));
+    }
+    assertEquals(State.COMMITTED, west.await(west.begin("job", 1)).state());
+    assertEquals(State.COMMITTED, west.await(west.begin("job", last)).state());
   }
 
   /** Returns the old source after a failover that has lost the name "lost". */

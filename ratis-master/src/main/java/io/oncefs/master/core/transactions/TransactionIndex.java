@@ -89,6 +89,16 @@ public final class TransactionIndex {
     return last == null ? 0 : last.status().sequence();
   }
 
+  /**
+   * Returns the last sequence of a name if feeds got an event for it, which takes bytes; else 0.
+   */
+  long lastReported(String name) {
+    TransactionRow last = lastCommit(name);
+    return last != null && last.status().parts().stream().anyMatch(each -> each.length() > 0)
+        ? last.status().sequence()
+        : 0;
+  }
+
   /** Returns whether a sequence was aborted, and not committed afterwards. */
   boolean wasAborted(String name, long sequence) {
     return rows.rows(TransactionTables.UNCOMMITTED).get(new Numbered(name, sequence)) != null;

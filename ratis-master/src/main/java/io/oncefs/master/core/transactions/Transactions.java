@@ -463,7 +463,7 @@ public final class Transactions {
       return null;
     }
     return counters.supports(FeatureLevel.V9)
-        ? index.commitAfter(index.lastSequence(commit.name()), commit)
+        ? index.commitAfter(index.lastReported(commit.name()), commit)
         : new NamedCommit(commit.name(), commit.sequence());
   }
 

@@ -182,6 +182,24 @@ class MirrorScenarioTest {
   }
 
   @Test
+  void anAbortedSequenceReachesTheCopyAlthoughTheNextCommitIsEmpty() {
+    Site east = site(1);
+    Site west = site(2);
+    FileId file = east.create("/logs/a");
+    east.commit("job", 1, 1, file);
+    west.follow(east, "/logs", false);
+    east.await(east.begin("job", 2));
+    east.commit("job", 3, 0);
+    east.commit("job", 4, 1, file);
+    west.pause(5);
+
+    west.await(west.promote("/logs"));
+    assertEquals(4, west.lastSequence("job"));
+    assertEquals(Kind.PRECONDITION_FAILED, west.failureOf(west.begin("job", 2)));
+    assertEquals(State.COMMITTED, west.await(west.begin("job", 3)).state());
+  }
+
+  @Test
   void aCopyRefusesTheSequencesWhoseOutcomesItDidNotGet() {
     Site east = site(1);
     Site west = site(2);

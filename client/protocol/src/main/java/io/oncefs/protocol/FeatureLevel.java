@@ -24,7 +24,7 @@ public enum FeatureLevel {
   V7,
   /** Adds mirrors. The newest level of version 0.2.0. */
   V8,
-  /** Adds the fixes of version 0.3.0 that need new log entries or rows. */
+  /** Adds revisions, modes at creation, the confirmation of a restore, and fixes of mirrors. */
   V9;
 
   /** The newest level that this build supports. */

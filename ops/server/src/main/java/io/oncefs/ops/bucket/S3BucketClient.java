@@ -290,7 +290,8 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
         ? S3EndpointProvider.defaultProvider()
             .resolveEndpoint(amazon -> amazon.region(Region.of(tier.region())))
             .join()
-            .url()
+            .endpointUrl()
+            .toUri()
         : URI.create(tier.endpoint());
   }
 

@@ -163,7 +163,7 @@ class StoredFeaturesIT {
           .atMost(PATIENCE)
           .until(() -> text(fs, "/copy/log").equals(lines(1, 20)) && fs.exists("/copy/later"));
       fs.promoteMirror("/copy", false);
-      mirror.await();
+      mirror.awaitPromotion();
     }
     try (Appender writer = fs.appender("/copy/log").writer("ingest").open()) {
       assertEquals(20, writer.lastSequence());

@@ -92,7 +92,7 @@ final class TierProblems {
               each.isEmpty()
                   ? "upgrade the chunkservers, and check that they can read their tier-credentials"
                       + " files"
-                  : "define the tier again with oncefs tier set, or, if it was never used, remove"
+                  : "define the tier again with `oncefs tier set`, or, if it was never used, remove"
                       + " its section from every chunkserver's tier-credentials file"));
     }
     return problems;

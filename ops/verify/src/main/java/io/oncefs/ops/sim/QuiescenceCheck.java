@@ -33,7 +33,7 @@ final class QuiescenceCheck {
 
   /** Returns one line for each piece of unfinished work. */
   static List<String> pending(SimCluster cluster) {
-    try (ReadView view = cluster.masters.get(0).tables().view()) {
+    try (ReadView view = cluster.masters.get(0).observe()) {
       List<String> pending = new ArrayList<>(Invariants.broken(view::rows));
       Counts counts = Counts.of(view::rows);
       addIfAny(pending, counts.trashed() + counts.deletedTrees(), "deleted trees");

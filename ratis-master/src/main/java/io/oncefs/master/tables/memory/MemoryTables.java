@@ -1,6 +1,7 @@
 package io.oncefs.master.tables.memory;
 
 import io.oncefs.master.tables.CachedStore;
+import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.TypedTables;
 import java.util.function.Supplier;
@@ -30,6 +31,19 @@ public final class MemoryTables {
    * Returns an empty store with a row cache like a master's, but so small that rows are evicted.
    */
   public static TableStore create() {
-    return new TypedTables(new CachedStore(new MemoryStore(), CACHED_BYTES));
+    return observed().tables();
+  }
+
+  /**
+   * Holds the tables of {@link #create}, and views of them that bypass the row cache. An observer
+   * that reads every row would otherwise evict the rows that the master has cached.
+   */
+  public record Observed(TableStore tables, Supplier<ReadView> uncached) {}
+
+  /** Returns an empty store for a master that is watched after every entry. */
+  public static Observed observed() {
+    MemoryStore store = new MemoryStore();
+    return new Observed(
+        new TypedTables(new CachedStore(store, CACHED_BYTES)), new TypedTables(store)::view);
   }
 }

@@ -127,7 +127,7 @@ public final class SimCluster {
     for (SimMaster each : masters) {
       newest = each.tables().applied().index() > newest.tables().applied().index() ? each : newest;
     }
-    try (ReadView view = newest.tables().view()) {
+    try (ReadView view = newest.observe()) {
       return query.apply(view::rows);
     }
   }

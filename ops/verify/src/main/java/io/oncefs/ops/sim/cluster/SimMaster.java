@@ -26,7 +26,7 @@ public final class SimMaster extends SimNode {
 
   private final SimCluster cluster;
   private final NodeId id;
-  private TableStore tables = MemoryTables.create();
+  private MemoryTables.Observed disk = MemoryTables.observed();
   private final MetricRegistry metrics = new MetricRegistry();
   private @Nullable SimCommandLog log;
   private AppliedPosition checked = AppliedPosition.NOTHING;
@@ -38,12 +38,18 @@ public final class SimMaster extends SimNode {
   }
 
   public TableStore tables() {
-    return tables;
+    return disk.tables();
+  }
+
+  /** Returns a view for a checker. It leaves the master's row cache as it is. */
+  public ReadView observe() {
+    return disk.uncached().get();
   }
 
   /** Rebuilds the tables from the log, and marks them as restored. */
   void restore(long floor, boolean replacesOriginal) {
-    tables = MemoryTables.create();
+    disk = MemoryTables.observed();
+    TableStore tables = tables();
     checked = AppliedPosition.NOTHING;
     MasterState state = new MasterState(tables);
     for (int i = 0; i < cluster.raft.size(); i++) {
@@ -66,6 +72,7 @@ public final class SimMaster extends SimNode {
 
   @Override
   void boot(SimProcess started) {
+    TableStore tables = tables();
     SimCommandLog opened =
         new SimCommandLog(cluster.raft, id, started.host(), tables, new MasterState(tables)::apply);
     log = opened;
@@ -102,7 +109,7 @@ public final class SimMaster extends SimNode {
    * since the last call.
    */
   public List<String> brokenInvariants() {
-    try (ReadView view = tables.view()) {
+    try (ReadView view = tables().view()) {
       if (view.position().equals(checked)) {
         return List.of();
       }

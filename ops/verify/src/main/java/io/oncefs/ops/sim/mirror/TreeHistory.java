@@ -53,6 +53,9 @@ final class TreeHistory {
   /** The extents that each version got from a concat, which may be of the file's own clone. */
   private final Map<Version, Set<ChunkTables.ExtentKey>> added = new HashMap<>();
 
+  /** The row that each version had when its extents were last read. */
+  private final Map<Version, FileRow> observed = new HashMap<>();
+
   /** The rows of the entries that are in the tree now, by their relative paths. */
   final Map<String, FileRow> entries = new TreeMap<>();
 
@@ -73,9 +76,12 @@ final class TreeHistory {
     for (FileRow each : entries.values()) {
       if (!each.directory()) {
         Version version = new Version(each.id(), truncations.applyAsLong(each));
-        observe(
-            version,
-            each.chunks() > 0 ? index.firstExtents(each.id(), Integer.MAX_VALUE) : List.of());
+        // A change of the extents also changes the file's row.
+        if (!each.equals(observed.put(version, each))) {
+          observe(
+              version,
+              each.chunks() > 0 ? index.firstExtents(each.id(), Integer.MAX_VALUE) : List.of());
+        }
       }
     }
   }

@@ -60,6 +60,7 @@ final class HeartbeatHandler {
   private final NodeSettings settings;
   private final TableViews views;
   private final Liveness liveness;
+  private final ReportedStores reported;
   private final Clock clock;
   private final Proposer proposer;
   private final Leader leader;
@@ -73,6 +74,7 @@ final class HeartbeatHandler {
       NodeSettings settings,
       TableViews views,
       Liveness liveness,
+      ReportedStores reported,
       Clock clock,
       Proposer proposer,
       Leader leader,
@@ -81,6 +83,7 @@ final class HeartbeatHandler {
     this.settings = settings;
     this.views = views;
     this.liveness = liveness;
+    this.reported = reported;
     this.clock = clock;
     this.proposer = proposer;
     this.leader = leader;
@@ -124,6 +127,7 @@ final class HeartbeatHandler {
           answer.accept(replies.to(applied));
           if (applied instanceof ProposalResult.Applied done
               && done.result() instanceof Result.Registered) {
+            reported.add(request.store());
             leader.onServerStarted(request.store());
           }
         });
@@ -206,6 +210,7 @@ final class HeartbeatHandler {
       liveness.onHeartbeat(toReport(request), clock.nanos());
       if (row.generation().equals(request.generation())) {
         duplicateStores.onHeartbeat(row.store(), clock.nanos());
+        reported.add(row.store());
       }
     }
     ChunkIndex index = new ChunkIndex(rows);

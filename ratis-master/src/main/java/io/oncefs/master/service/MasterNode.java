@@ -58,6 +58,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final CommandLog log;
   private final EventLoop loop;
   private final TableViews views;
+  private final ReportedStores reported;
   private final ReplyFactory replies;
   private final Liveness liveness;
   private final Proposer proposer;
@@ -80,7 +81,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   public MasterNode(
       NodeSettings settings,
       Host host,
-      ChunkCalls calls,
+      ChunkCalls chunkservers,
       MasterCalls peers,
       CommandLog log,
       TableStore tables,
@@ -91,6 +92,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
     this.log = log;
     this.loop = host.newLoop("master-" + settings.node());
     this.views = new TableViews(tables);
+    this.reported = new ReportedStores(views);
+    ChunkCalls calls = reported.limit(chunkservers);
     this.replies = new ReplyFactory(settings);
     this.liveness =
         new Liveness(
@@ -137,8 +140,10 @@ public final class MasterNode implements MasterService, AutoCloseable {
             settings.defaults(),
             replies);
     this.servers =
-        new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, levels, metrics);
-    this.reads = new ReadHandler(settings, host, log, views, replies, imageReaders, proposer::now);
+        new HeartbeatHandler(
+            settings, views, liveness, reported, clock, proposer, leader, levels, metrics);
+    this.reads =
+        new ReadHandler(settings, host, log, views, replies, imageReaders, reported, proposer::now);
     this.linearizableReads = new LinearizableReads(log, loop);
     this.sampled = sample();
     this.hasRoom = log.hasRoom();
@@ -231,7 +236,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
     } else if (request instanceof MasterRequest.Change change) {
       changes.handle(change, user, answer);
     } else if (request instanceof MasterRequest.OpenTail open) {
-      leader.openTail(open, applied -> answer.accept(replies.to(applied)));
+      leader.openTail(open, applied -> answer.accept(reported.restrict(replies.to(applied))));
     } else if (request instanceof MasterRequest.SealChunk seal) {
       seal(seal, answer);
     } else if (request instanceof MasterRequest.ConfirmLeader) {

@@ -41,6 +41,7 @@ final class ReadHandler implements AutoCloseable {
   private final ReplyFactory replies;
   private final TableQueries queries;
   private final ImageReaders imageReaders;
+  private final ReportedStores reported;
   private final LoopGroup readers;
   private final FeedPolls feedPolls;
   private final InlineReadPolicy inlinePolicy;
@@ -53,8 +54,10 @@ final class ReadHandler implements AutoCloseable {
       TableViews views,
       ReplyFactory replies,
       ImageReaders imageReaders,
+      ReportedStores reported,
       Supplier<Stamp> now) {
     this.imageReaders = imageReaders;
+    this.reported = reported;
     this.settings = settings;
     this.host = host;
     this.log = log;
@@ -103,7 +106,8 @@ final class ReadHandler implements AutoCloseable {
     Runnable task =
         () -> {
           MasterReply reply =
-              views.read(rows -> imageReaders.addTo(rows, queries.answer(rows, query, user)));
+              reported.restrict(
+                  views.read(rows -> imageReaders.addTo(rows, queries.answer(rows, query, user))));
           if (query instanceof MasterRequest.ReadFeed read) {
             feedPolls.onReply(read, user, reply, answer);
           } else {

@@ -378,6 +378,11 @@ public final class ChunkIndex {
     return chunk.value() < Counters.read(source, Counter.SPARED_TO);
   }
 
+  /** Whether these tables were ever restored. */
+  public boolean hasRestoredChunks() {
+    return Counters.read(source, Counter.SPARED_TO) > 0;
+  }
+
   /**
    * Whether the lost masters may have issued or used this id, which is then not deleted as an
    * orphan.

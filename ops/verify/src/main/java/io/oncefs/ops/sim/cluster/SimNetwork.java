@@ -49,6 +49,7 @@ public final class SimNetwork {
   private Consumer<String> firstBatchListener = address -> {};
   private BiConsumer<String, ChunkId> openedListener = (address, chunk) -> {};
   private BiConsumer<String, MasterRequest> masterRequestListener = (from, request) -> {};
+  private BiConsumer<String, ChunkRequest> chunkRequestListener = (from, request) -> {};
 
   SimNetwork(SimScheduler scheduler, CoverageObserver coverage, DurabilityOracle durabilityOracle) {
     this.scheduler = scheduler;
@@ -100,6 +101,14 @@ public final class SimNetwork {
    */
   public void onMasterRequest(BiConsumer<String, MasterRequest> listener) {
     masterRequestListener = listener;
+  }
+
+  /**
+   * Sets the listener that sees each request to a chunkserver, and its sender, just before it is
+   * sent.
+   */
+  public void onChunkRequest(BiConsumer<String, ChunkRequest> listener) {
+    chunkRequestListener = listener;
   }
 
   /** Blocks messages from one address to the other until {@link #heal}. */
@@ -160,6 +169,7 @@ public final class SimNetwork {
       ChunkRequest request,
       long timeoutNanos,
       CallListener<ChunkReply> listener) {
+    chunkRequestListener.accept(from.address(), request);
     if (request instanceof ChunkRequest.Append append) {
       appendsSent.merge(append.writer(), 1L, Long::sum);
     }

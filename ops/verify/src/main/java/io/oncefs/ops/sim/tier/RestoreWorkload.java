@@ -8,6 +8,7 @@ import io.oncefs.ops.sim.cluster.SimBucket.BucketFault;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimNode;
+import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
@@ -98,6 +99,9 @@ public final class RestoreWorkload extends ActorWorkload {
           key -> run.anomaly(key + " was changed before the restore was confirmed"));
     }
     cluster.masters.forEach(SimNode::start);
+    if (random.nextInt(3) == 0) {
+      rehearse();
+    }
     recover(client, lateTier);
     cluster.bucket.onChange(key -> {});
     if (discards || !replacesOriginal) {
@@ -152,6 +156,25 @@ public final class RestoreWorkload extends ActorWorkload {
       run.stepFor(random.nextLong(16 * SECOND), "chunks to move to the new tier");
     }
     moveFor(client, 16 * SECOND);
+  }
+
+  /**
+   * Runs the restored masters as in a rehearsal, in which the chunkservers belong to other masters.
+   */
+  private void rehearse() {
+    for (SimServer server : cluster.servers) {
+      cluster.masterAddresses.forEach(master -> cluster.network.cut(server.address, master));
+    }
+    cluster.network.onChunkRequest(
+        (from, request) -> {
+          if (cluster.masterAddresses.contains(from)) {
+            run.anomaly(
+                "a restored master sent " + request + " before any chunkserver had reported");
+          }
+        });
+    run.stepFor(4 * SECOND, "the rehearsal");
+    cluster.network.onChunkRequest((from, request) -> {});
+    cluster.network.heal();
   }
 
   /** Lets the restored masters find their chunks, and defines the tier that they lack. */

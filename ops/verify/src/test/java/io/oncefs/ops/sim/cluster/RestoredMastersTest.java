@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Appended;
@@ -19,6 +20,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.sim.FailOnFault;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +109,36 @@ class RestoredMastersTest {
         former.stream().noneMatch(each -> each.isSealed(FIRST)), "the first chunk was moved");
     restore();
     assertAppendsAfterTheFirstRecord();
+  }
+
+  @Test
+  void leavesChunkserversAloneUntilTheyReportToIt() {
+    backUp();
+    await(
+        client
+            .session()
+            .change(
+                id -> new MasterRequest.MakeDirectory(id, "/later", false),
+                MasterReply.Status.class));
+    for (SimServer server : cluster.servers) {
+      cluster.masterAddresses.forEach(master -> cluster.network.cut(server.address, master));
+    }
+    List<String> requests = new ArrayList<>();
+    cluster.network.onFenced(server -> requests.add("a fence on " + server));
+    cluster.network.onOpened((server, chunk) -> requests.add("a writer on " + server));
+    restore();
+
+    CompletableFuture<Appended> appended =
+        newClient()
+            .session()
+            .appender(file, SimClient.WRITER_SETTINGS)
+            .thenCompose(RestoredMastersTest::append);
+    advanceSeconds(2);
+
+    assertEquals(List.of(), requests);
+    assertFalse(appended.isDone());
+    cluster.network.heal();
+    assertEquals(RECORD_BYTES, await(appended).offset());
   }
 
   private void assertAppendsAfterTheFirstRecord() {

@@ -1,0 +1,118 @@
+package io.oncefs.master.service;
+
+import io.oncefs.common.StoreId;
+import io.oncefs.master.context.TableViews;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.protocol.ChunkDescription;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.Destination;
+import io.oncefs.protocol.FileLayout;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.ChunkCalls;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Keeps a restored master, and its writers, away from the chunkservers that have not reported to
+ * it. A backup has the addresses of the original cluster's chunkservers. If that cluster still
+ * runs, two sets of masters would otherwise seal the same chunks, possibly at different positions.
+ * Thread-safe.
+ */
+final class ReportedStores {
+  private final TableViews views;
+  private final Set<StoreId> reported = ConcurrentHashMap.newKeySet();
+
+  ReportedStores(TableViews views) {
+    this.views = views;
+  }
+
+  /** Records that the process at a store's registered address uses this master. */
+  void add(StoreId store) {
+    reported.add(store);
+  }
+
+  /** Returns a transport on which, after a restore, all other stores are unreachable. */
+  ChunkCalls limit(ChunkCalls calls) {
+    return new ChunkCalls() {
+      @Override
+      public void call(
+          Destination to,
+          ChunkRequest request,
+          long timeoutNanos,
+          CallListener<ChunkReply> listener) {
+        if (reported.contains(to.store())
+            || !views.read(rows -> new ChunkIndex(rows).hasRestoredChunks())) {
+          calls.call(to, request, timeoutNanos, listener);
+        } else {
+          listener.onFailure(
+              CallFailure.UNREACHABLE, to.address() + " has not reported to this master");
+        }
+      }
+
+      @Override
+      public void afterReading(Runnable task) {
+        calls.afterReading(task);
+      }
+
+      @Override
+      public boolean runOnSender(Runnable task) {
+        return calls.runOnSender(task);
+      }
+    };
+  }
+
+  /**
+   * Returns a reply in which the primary of a restored tail has an address only if it has reported.
+   */
+  MasterReply restrict(MasterReply reply) {
+    if (reply instanceof MasterReply.Chunk one && isHidden(one.chunk())) {
+      return new MasterReply.Chunk(restrict(one.chunk()));
+    } else if (reply instanceof MasterReply.Chunks page
+        && ChunkInfo.allIn(page).stream().anyMatch(this::isHidden)) {
+      FileLayout layout = page.layout();
+      ChunkInfo last = layout == null ? null : layout.lastChunk();
+      return new MasterReply.Chunks(
+          page.chunks().stream().map(this::restrict).toList(),
+          page.complete(),
+          layout == null || last == null ? layout : layout.withLastChunk(restrict(last)));
+    }
+    return reply;
+  }
+
+  private boolean isHidden(ChunkInfo chunk) {
+    ChunkDescription described = chunk.description();
+    return chunk.isOpen()
+        && !reported.contains(described.primary().store())
+        && views.read(rows -> new ChunkIndex(rows).isRestored(described.chunk()));
+  }
+
+  private ChunkInfo restrict(ChunkInfo chunk) {
+    if (!isHidden(chunk)) {
+      return chunk;
+    }
+    ChunkDescription described = chunk.description();
+    List<ReplicaLocation> replicas = new ArrayList<>(described.replicas());
+    replicas.set(
+        0, new ReplicaLocation(described.primary().store(), described.primary().generation(), ""));
+    return new ChunkInfo(
+        new ChunkDescription(
+            described.chunk(),
+            described.file(),
+            described.start(),
+            described.capacity(),
+            replicas,
+            described.predecessor(),
+            described.recordBytesMax(),
+            described.mirrorVersion()),
+        null,
+        chunk.extent(),
+        chunk.tier());
+  }
+}

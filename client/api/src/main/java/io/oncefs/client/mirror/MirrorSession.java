@@ -33,6 +33,7 @@ final class MirrorSession {
   private final long holder;
   private final ActiveFiles active;
   private final SourceSnapshots snapshots;
+  private final SourceRoot root;
   private final TransactionNames names;
   private final Completeness completeness;
   private boolean stagingCleared;
@@ -58,6 +59,7 @@ final class MirrorSession {
     this.holder = holder;
     this.active = new ActiveFiles(link);
     this.snapshots = new SourceSnapshots(link);
+    this.root = new SourceRoot(link, snapshots);
     this.names = new TransactionNames(link, warn);
     this.completeness = new Completeness(active, names);
   }
@@ -229,6 +231,7 @@ final class MirrorSession {
               return changes.thenCompose(
                   changed -> {
                     applied = feed.copy();
+                    root.onApplied(events);
                     if (page.more()) {
                       return Link.done();
                     }
@@ -236,6 +239,7 @@ final class MirrorSession {
                     return names.onFeedApplied(began);
                   });
             })
+        .thenCompose(done -> root.pollIfDue())
         .thenCompose(done -> active.pollDue())
         .thenCompose(
             polled -> completeness.hasChanged(feed.cursor()) ? recordProgress(feed) : Link.done())

@@ -6,6 +6,7 @@ import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
 import io.oncefs.master.model.EventRow;
@@ -14,6 +15,7 @@ import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.protocol.EntryState;
 import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.FeedListing;
 import io.oncefs.protocol.FeedPosition;
@@ -217,6 +219,13 @@ public final class FeedQuery {
     return false;
   }
 
+  private EntryState stateOf(FileRow row, String at) {
+    EntryState state = EventRecorder.stateOf(rows, row);
+    return at.equals(path.text())
+        ? new PropertyIndex(rows).withInheritedRetention(row, state)
+        : state;
+  }
+
   private FeedEvent existing(FileRow row, String at, long next, boolean unlisted) {
     return new FeedEvent(
         FeedEvent.Kind.EXISTING,
@@ -226,8 +235,7 @@ public final class FeedQuery {
         EventRecorder.subject(row, row.modifiedMillis()),
         unlisted,
         request.detailed()
-            ? new FeedEvent.Detail(
-                row.edits().truncations().count(), null, EventRecorder.stateOf(rows, row))
+            ? new FeedEvent.Detail(row.edits().truncations().count(), null, stateOf(row, at))
             : null);
   }
 

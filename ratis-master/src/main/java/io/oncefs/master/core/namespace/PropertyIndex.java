@@ -7,6 +7,7 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.UsageRow;
+import io.oncefs.protocol.EntryState;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
@@ -91,6 +92,30 @@ public final class PropertyIndex {
     return keepsNoMore(
         applied == null ? new FileProperties.Retention(0, 0) : applied.row().retention(),
         retention);
+  }
+
+  /**
+   * Returns the state of a directory for a copy that lacks the directories above it. The copy gets
+   * the administrator's retention from there, because that also limits the users' retentions below.
+   * A user's own retention that it limits cannot be expressed, so then the copy is exempt.
+   */
+  public EntryState withInheritedRetention(FileRow directory, EntryState own) {
+    if (directory.isInSnapshot() || new MirrorIndex(source).enclosing(directory) != null) {
+      return own;
+    }
+    FileProperties.Retention imposed =
+        tree.lineage(directory).stream()
+            .filter(each -> hasAdministratorsRetention(each.id()))
+            .findFirst()
+            .map(each -> retentionOn(each).row().retention())
+            .orElse(null);
+    FileProperties.Retention retention = own.retention();
+    if (imposed == null) {
+      return own;
+    } else if (retention == null) {
+      return new EntryState(own.options(), own.permission(), own.attributes(), imposed, null);
+    }
+    return keepsNoMore(retention, imposed) ? own : own.exempt();
   }
 
   /** Whether the row has a retention of its own that an administrator set. */

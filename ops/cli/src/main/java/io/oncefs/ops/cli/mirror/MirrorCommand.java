@@ -170,6 +170,7 @@ public final class MirrorCommand {
           String path)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
+      Retention copied = fs.retentions().get(path);
       fs.promoteMirror(path, force);
       for (MirrorInfo each : fs.mirrors()) {
         if (each.path().equals(path)
@@ -183,6 +184,12 @@ public final class MirrorCommand {
         }
       }
       noteExemption(fs, path, options);
+      if (copied != null && !copied.equals(fs.retentions().get(path))) {
+        options.say(
+            "that exemption has replaced the retention that a user had set on "
+                + path
+                + "; the user can set it again after it is cleared");
+      }
     }
     return 0;
   }

@@ -9,6 +9,7 @@ import io.oncefs.master.core.chunks.FileExtent;
 import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.FilePath;
@@ -186,7 +187,7 @@ final class TreeHistory {
         (path, row) ->
             described.put(
                 path,
-                stateOfCopy(rows, row)
+                stateOfCopy(rows, path, row)
                     + (row.directory()
                         ? ""
                         : " from "
@@ -201,8 +202,10 @@ final class TreeHistory {
     return described;
   }
 
-  private static EntryState stateOfCopy(RowSource rows, FileRow row) {
-    EntryState state = EventRecorder.stateOf(rows, row);
+  private static EntryState stateOfCopy(RowSource rows, String path, FileRow row) {
+    EntryState own = EventRecorder.stateOf(rows, row);
+    EntryState state =
+        path.isEmpty() ? new PropertyIndex(rows).withInheritedRetention(row, own) : own;
     return rows.rows(NamespaceTables.SNAPSHOTS).get(row.id()) == null ? state : state.exempt();
   }
 }

@@ -2,6 +2,7 @@ package io.oncefs.ops.sim.mirror;
 
 import static io.oncefs.protocol.ChunkRequest.AppendRecord.ANY_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Failure.Kind;
@@ -72,6 +73,38 @@ class MirrorScenarioTest {
     west.pause(10);
     assertEquals(0, west.await(west.stat("/logs/monday/log")).firstOffset());
     assertEquals(3, west.await(west.stat("/logs/app/log")).firstOffset());
+  }
+
+  @Test
+  void aCopyGetsTheRetentionThatItsSourceInherits() {
+    Site east = site(1);
+    Site west = site(2);
+    Site north = site(3);
+    east.create("/teams/logs/log");
+    Retention first = new Retention(0, 1L << 30);
+    east.change(id -> new FileChange.SetRetention(id, "/teams", first));
+    west.create("/teams/other");
+    west.change(id -> new FileChange.SetRetention(id, "/teams", new Retention(1_000, 0)));
+    west.follow(east, "/teams/logs", false);
+    assertEquals(first, west.ownRetention("/teams/logs"));
+
+    east.change(
+        id -> new FileChange.SetPermission(id, "/teams/logs", "alice", "staff", 0b111_000_000));
+    west.pause(2);
+    assertEquals(first, west.ownRetention("/teams/logs"));
+
+    Retention second = new Retention(0, 1L << 31);
+    east.change(id -> new FileChange.SetRetention(id, "/teams", second));
+    west.pause(7);
+    assertEquals(second, west.ownRetention("/teams/logs"));
+
+    east.change(id -> new FileChange.SetRetention(id, "/teams", null));
+    west.pause(7);
+    assertNull(west.ownRetention("/teams/logs"));
+
+    north.follow(west, "/teams/logs", false);
+    assertNull(
+        north.ownRetention("/teams/logs"), "the retention above a mirror does not apply to it");
   }
 
   @Test

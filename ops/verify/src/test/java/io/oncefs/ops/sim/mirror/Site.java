@@ -16,6 +16,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -122,6 +123,17 @@ final class Site {
     return session()
         .ask(new MasterRequest.ListDirectory(path, "", 100), MasterReply.Page.class)
         .thenApply(page -> page.entries().stream().map(FileStatus::path).toList());
+  }
+
+  /** Returns the retention that is set on a path, or null. */
+  Retention ownRetention(String path) {
+    return await(session().ask(new MasterRequest.ListRetentions(0), MasterReply.Retentions.class))
+        .entries()
+        .stream()
+        .filter(each -> each.path().equals(path))
+        .map(MasterReply.RetentionEntry::retention)
+        .findAny()
+        .orElse(null);
   }
 
   AppendSession writer(String path) {

@@ -1,0 +1,79 @@
+package io.oncefs.client.mirror;
+
+import io.oncefs.client.core.FeedReader.Delivery;
+import io.oncefs.protocol.EntryState;
+import io.oncefs.protocol.FeedEvent;
+import io.oncefs.protocol.FeedListing;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorStep;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the retention that the source's directory inherits. The feed does not report the changes
+ * above that directory, so this class polls a listing, whose first entry has the inherited
+ * retention.
+ */
+final class SourceRoot {
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final Link link;
+  private final SourceSnapshots snapshots;
+  private long polledNanos;
+
+  /** The state that the last poll has copied; null if an event may have replaced it. */
+  private @Nullable EntryState copied;
+
+  SourceRoot(Link link, SourceSnapshots snapshots) {
+    this.link = link;
+    this.snapshots = snapshots;
+  }
+
+  /** Notes applied events. Their states lack the inherited retention. */
+  void onApplied(List<Delivery> events) {
+    if (events.stream()
+        .map(Delivery::event)
+        .anyMatch(each -> isRoot(each) && NamespaceReplay.detailOf(each).state() != null)) {
+      copied = null;
+    }
+  }
+
+  private boolean isRoot(FeedEvent event) {
+    return event.path().equals(link.settings.source());
+  }
+
+  /** Brings the copy of the directory up to date, unless that was done recently. */
+  CompletableFuture<Void> pollIfDue() {
+    if (link.settings.source().equals("/")
+        || (copied != null && link.now() - polledNanos < POLL_NANOS)) {
+      return Link.done();
+    }
+    polledNanos = link.now();
+    FeedListing listing = new FeedListing(FeedListing.WATCHED, "");
+    return link.askSource(
+            new MasterRequest.ReadFeed(link.settings.source(), null, listing, 1, 0, true),
+            MasterReply.FeedPage.class)
+        .thenCompose(
+            page ->
+                page.events().stream()
+                    .filter(this::isRoot)
+                    .findFirst()
+                    .map(this::copy)
+                    .orElseGet(Link::done));
+  }
+
+  private CompletableFuture<Void> copy(FeedEvent listed) {
+    EntryState state =
+        snapshots.stateOfCopy(
+            listed.subject().file(),
+            Objects.requireNonNull(NamespaceReplay.detailOf(listed).state()));
+    return state.equals(copied)
+        ? Link.done()
+        : link.apply(List.of(new MirrorStep.PlaceDirectory("", "", state, false)))
+            .thenRun(() -> copied = state);
+  }
+}

@@ -210,6 +210,20 @@ class TreeCopyTest {
   }
 
   @Test
+  void aRestoreDoesNotFillADirectoryThatHasLostALongerRetention() throws IOException {
+    cluster.write("/longer/keep/doc", "doc");
+    fs.setRetention("/longer/keep", Retention.ofAge(Duration.ofDays(365)));
+    fs.setRetention("/longer", Retention.ofAge(Duration.ofDays(1)));
+    fs.createSnapshot("/longer", "/longer-saved");
+    fs.delete("/longer/keep", true);
+    fs.create("/longer/keep/newer");
+
+    assertTrue(
+        cluster.exits(5, "snapshot", "restore", "/longer-saved").err().contains("would trim"));
+    assertFalse(fs.exists("/longer/keep/doc"));
+  }
+
+  @Test
   void aRestoreDoesNotFillADirectoryThatHasLostItsExemption() throws IOException {
     cluster.write("/exempt/keep/doc", "doc");
     fs.setRetention("/exempt/keep", Retention.FOREVER);

@@ -106,11 +106,15 @@ public final class RestoredMetadata implements Metadata {
       boolean exempt =
           mayChange(directory)
               && attempt(fixable("", () -> fs.setRetention(directory, Retention.FOREVER)).repair());
-      if (!exempt && saved.retention().equals(Optional.of(Retention.FOREVER))) {
+      if (!exempt
+          && saved
+              .retention()
+              .filter(each -> !limit.get().retention().keepsAtLeast(each))
+              .isPresent()) {
         throw new CommandFailure(
             mayChange(directory) ? ExitCode.DENIED : ExitCode.EXISTS,
             directory
-                + " is exempt from retention in the snapshot, but now the retention of "
+                + " keeps its data longer in the snapshot, but now the retention of "
                 + limit.get().path()
                 + " would trim its files; restore to another path"
                 + (force ? "" : ", or add --force"));

@@ -9,6 +9,7 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessMode;
@@ -60,6 +61,12 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     if (file.directory()) {
       delete(existing);
       to.mkdir(path, permissions.mode());
+    } else if (isWithinOneFileSystem()
+        && existing != null
+        && !existing.directory()
+        && hasOwnRetention(to, path)) {
+      // A clone keeps its age, so the directory's retention could trim it before it is in place.
+      upload(from, file, existing, permissions.mode());
     } else if (isWithinOneFileSystem() && existing != null && !existing.directory()) {
       replaceByClone(to, file);
     } else if (isWithinOneFileSystem()) {
@@ -75,6 +82,15 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     if (withAttributes) {
       to.setModifiedTime(path, file.modifiedMillis());
       to.setPermissions(path, permissions);
+    }
+  }
+
+  private static boolean hasOwnRetention(OnceFs fs, String path) throws OnceFsException {
+    try {
+      return fs.retention(path).filter(applied -> applied.path().equals(path)).isPresent();
+
+    } catch (PermissionDenied unreadable) {
+      return false;
     }
   }
 

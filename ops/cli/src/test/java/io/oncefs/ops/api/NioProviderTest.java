@@ -218,6 +218,21 @@ class NioProviderTest {
   }
 
   @Test
+  void aCopyOverAnExemptFileIsNotACloneThatTheDirectoryCouldTrim() throws IOException {
+    fs.setRetention(Files.writeString(file, "old").toString(), Retention.FOREVER);
+    fs.setRetention(directory.toString(), Retention.ofAge(Duration.ofDays(1)));
+    Path source = directory.resolve("source");
+    fs.newFile(source.toString()).put(new ByteArrayInputStream("ne".getBytes(UTF_8)));
+    fs.append(source.toString(), "w".getBytes(UTF_8));
+
+    Files.copy(source, file, REPLACE_EXISTING);
+    assertEquals("new", Files.readString(file));
+    assertEquals(Retention.FOREVER, fs.retention(file.toString()).orElseThrow().retention());
+    assertEquals(2, fs.locations(source.toString(), 0, 3).size());
+    assertEquals(1, fs.locations(file.toString(), 0, 3).size());
+  }
+
+  @Test
   void aWriteWithoutAppendFailsIfAnotherWriterHasTakenItsPosition() throws IOException {
     OutputStream late = Files.newOutputStream(file);
     Files.writeString(file, "first");

@@ -3,6 +3,7 @@ package io.oncefs.master;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.DataDirectory;
 import io.oncefs.master.core.MasterState;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.ratis.snapshot.Backup;
 import io.oncefs.master.ratis.snapshot.UnsafeRecovery;
 import io.oncefs.master.ratis.storage.MasterDirectory;
@@ -10,10 +11,12 @@ import io.oncefs.master.ratis.storage.MasterIdentity;
 import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.DurableFiles;
+import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.TableStoreException;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,8 +64,10 @@ public final class MetadataRestore {
    *
    * @param position the last log entry that the restored state includes
    * @param replayed the number of entries, committed or not, that were only in the survivor's log
+   * @param level the feature level of the restored state
    */
-  public record Restored(MasterIdentity identity, AppliedPosition position, long replayed) {}
+  public record Restored(
+      MasterIdentity identity, AppliedPosition position, long replayed, FeatureLevel level) {}
 
   /** Returns the id of the cluster that a master directory or a backup belongs to. */
   public static String clusterIn(Path source) throws IOException {
@@ -152,7 +157,9 @@ public final class MetadataRestore {
     MasterIdentity identity =
         UnsafeRecovery.formatFirstMaster(
             target, cluster, logAddress, host.entropy().nextId(), host.entropy().nextId(), tables);
-    return new Restored(identity, last, replay.replayed());
+    try (ReadView view = tables.view()) {
+      return new Restored(identity, last, replay.replayed(), Counters.level(view::rows));
+    }
   }
 
   /**

@@ -22,6 +22,7 @@ import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.tier.TierCommand;
 import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -234,6 +235,15 @@ public final class MetadataCommand {
         source.equals(location.data()) && quarantined != null ? quarantined : source;
     location.start();
     report(options, location, restoredFrom, restored);
+    if (!restored.level().includes(FeatureLevel.V9)) {
+      options.say(
+          "warning: the restored state has feature level "
+              + restored.level().number()
+              + ", at which an old stream offset or ETag can match bytes that are written from now"
+              + " on; raise the level before writers resume:");
+      options.say(
+          "  oncefs feature-level raise --config " + ShellQuote.of(location.configuration()));
+    }
     if (!replacesOriginal) {
       options.say(
           "nothing is uploaded to or deleted from the bucket of a tier until you declare that this"

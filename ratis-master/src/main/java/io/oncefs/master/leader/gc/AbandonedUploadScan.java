@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the temporary files and directories that killed clients have left, so that they go to the
  * trash. It reads all names once a day, a bounded number at a time.
+ *
+ * <p>It deletes only files and empty directories, as anybody could who may rename them. A user can
+ * give a temporary name to a directory whose entries that user may not delete.
  */
 final class AbandonedUploadScan {
   /** A slow upload may pause for a long time, so only this much older ones count as abandoned. */
@@ -64,6 +67,7 @@ final class AbandonedUploadScan {
       // A mirror follows the deletion on its source.
       if (path != null
           && !row.isInSnapshot()
+          && (!row.directory() || tree.isEmpty(row.id()))
           && new MirrorIndex(rows).enclosing(row) == null
           && wallMillis - Math.max(row.createdMillis(), row.modifiedMillis()) > AGE_MILLIS) {
         deletions.add(
@@ -71,7 +75,7 @@ final class AbandonedUploadScan {
                 new DeleteIf(
                     new RequestId(CLIENT, row.id().value()),
                     path,
-                    true,
+                    /* recursive= */ false,
                     new Condition(row.id(), Condition.ANY_LENGTH))));
       }
     }

@@ -21,13 +21,16 @@ class AbandonedUploadScanTest {
           "/d/.put-notes",
           "/d/file",
           "/s/.put-0123456789abcdef",
-          "/d/.put-2123456789abcdef");
+          "/d/.put-2123456789abcdef",
+          "/d/.put-3123456789abcdef/another-users-file");
 
   private final Fixture state = new Fixture();
 
   private List<String> remainingAfterAScan(FeatureLevel level) {
     state.apply(new Command.RaiseFeatureLevel(level));
-    Stream.concat(Stream.of(OLD, OLD_DIRECTORY + "/clone"), KEPT.stream().limit(3))
+    Stream.concat(
+            Stream.of(OLD, OLD_DIRECTORY + "/.put-1123456789abcdef", KEPT.get(5)),
+            KEPT.stream().limit(3))
         .forEach(state::create);
     state.apply(
         new Command.Change(new FileChange.CreateSnapshot(state.freshRequest(), "/s", "/d")));
@@ -44,6 +47,12 @@ class AbandonedUploadScanTest {
     for (int step = 0; step < 10; step++) {
       state.read(rows -> scan.next(rows, state.nowMillis(), 3)).forEach(state::apply);
     }
+    // The directory is empty now, and is due a week later.
+    state.advance(AbandonedUploadScan.AGE_MILLIS + 1);
+    state.apply(
+        new Command.Change(
+            new FileChange.SetModified(state.freshRequest(), KEPT.get(4), state.nowMillis())));
+    state.read(rows -> scan.next(rows, state.nowMillis(), 100)).forEach(state::apply);
     return Stream.concat(KEPT.stream(), Stream.of(OLD, OLD_DIRECTORY))
         .filter(
             path -> state.read(rows -> new FileTree(rows).walk(new FilePath(path)).found() != null))

@@ -202,7 +202,8 @@ public final class ClusterTree implements FileTree {
     // Fails on an invalid name before any data is sent.
     var unused = fs.exists(target);
     boolean exempt = metadata.needsExemption(transfer.source().path(), target);
-    String staged = exempt ? ClusterPath.child(temporary, "copy") : temporary;
+    // The masters collect an abandoned directory only after its entries.
+    String staged = exempt ? ClusterPath.child(temporary, ClusterPath.name(temporary)) : temporary;
     try {
       if (exempt) {
         // A clone is as old as its source, so a retention could trim it at once.

@@ -131,6 +131,9 @@ public record CallContext(
     return "permission denied: "
         + principal
         + " may not send "
-        + request.getClass().getSimpleName();
+        + request.getClass().getSimpleName()
+        + (Set.of(Role.ADMIN).equals(SENDERS.get(request.getClass()))
+            ? "; only an administrator can do this"
+            : "");
   }
 }

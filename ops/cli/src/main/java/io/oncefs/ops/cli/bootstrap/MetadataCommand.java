@@ -246,8 +246,8 @@ public final class MetadataCommand {
     }
     if (!replacesOriginal) {
       options.say(
-          "nothing is uploaded to or deleted from the bucket of a tier until you declare that this"
-              + " cluster replaces the original:");
+          "if the cluster has a tier, nothing is uploaded to or deleted from its bucket until you"
+              + " declare that this cluster replaces the original:");
       options.say(
           "  oncefs metadata confirm --yes --config " + ShellQuote.of(location.configuration()));
     }
@@ -336,7 +336,9 @@ public final class MetadataCommand {
             + " of the masters' log. Later changes are missing: files created, renamed or deleted,"
             + " and appends to chunks opened since then. Their bytes are still on the chunkservers,"
             + " which keep chunks that belong to no file.");
-    options.say("next, on the host of each other master, which must be stopped:");
+    if (location.quorum().masters().size() > 1) {
+      options.say("next, on the host of each other master, which must be stopped:");
+    }
     for (String each : location.quorum().masters()) {
       if (!each.equals(location.master())) {
         String name = Bootstrap.name(each);

@@ -17,11 +17,11 @@ import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TierChange;
-import io.oncefs.storage.rocksdb.buffer.BufferedChunk.Run;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +43,8 @@ public final class RestoreWorkload extends ActorWorkload {
 
   /** A tier that is defined after the backup. */
   private static final String LATE_TIER = "late";
+
+  private static final int READ_ATTEMPTS = 20;
 
   private final SplittableRandom random;
   private final @Nullable TierWorkload tiers;
@@ -114,8 +116,30 @@ public final class RestoreWorkload extends ActorWorkload {
     }
     seal(client, LATE_FILE);
     if (lost != null) {
+      awaitLastChunk(client, lost.file());
       checkRevision(lost, grow(client));
     }
+  }
+
+  /**
+   * An append needs the writer table in the file's last chunk. The masters may take longer than its
+   * timeout to find that chunk again, if faults made their first attempts fail.
+   */
+  private void awaitLastChunk(SimClient client, FileId file) {
+    for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+      CompletableFuture<Boolean> readable =
+          client
+              .session()
+              .reader(file)
+              .thenCompose(
+                  reader -> reader.length().thenCompose(end -> reader.read(end - 1, 1, end)))
+              .handle((bytes, failed) -> failed == null);
+      if (run.await(readable, "a read of " + LOST_FILE)) {
+        return;
+      }
+      run.stepFor(5 * SECOND, "the last chunk to be found");
+    }
+    run.anomaly(LOST_FILE + " stays unreadable after the restore");
   }
 
   /** Appends to the file whose last append the restore loses, and returns its status. */

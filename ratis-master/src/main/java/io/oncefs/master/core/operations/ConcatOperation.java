@@ -8,6 +8,7 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.FileStatus.Access;
@@ -79,7 +80,12 @@ final class ConcatOperation implements PathOperation<Concat> {
     if (overQuota != null) {
       return overQuota;
     }
-    FileRow next = sources.isEmpty() ? target : target.modified(now.wallMillis());
+    // A feed has no event for a concat that adds no bytes, so a mirror would miss the new time.
+    boolean modifies =
+        context.counters().supports(FeatureLevel.V9)
+            ? sources.stream().anyMatch(each -> each.sealedLength() > each.edits().firstOffset())
+            : !sources.isEmpty();
+    FileRow next = modifies ? target.modified(now.wallMillis()) : target;
     if (change.finish()) {
       next = next.with(next.edits().with(Access.FINISHED));
     }

@@ -108,6 +108,21 @@ class MirrorScenarioTest {
   }
 
   @Test
+  void aConcatOfAnEmptyFileLeavesSourceAndCopyWithTheSameTime() {
+    Site east = site(1);
+    Site west = site(2);
+    east.create("/logs/log");
+    east.create("/empty");
+    west.follow(east, "/logs", false);
+
+    east.change(id -> new FileChange.Concat(id, "/logs/log", List.of("/empty"), false));
+    west.awaitFollowing("/logs");
+    assertEquals(
+        east.await(east.stat("/logs/log")).modifiedMillis(),
+        west.await(west.stat("/logs/log")).modifiedMillis());
+  }
+
+  @Test
   void aCopyKnowsTheWritersOfAnEmptyTailAfterATrim() {
     Site east = site(1);
     Site west = site(2);

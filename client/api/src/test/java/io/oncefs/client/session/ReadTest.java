@@ -248,6 +248,23 @@ class ReadTest {
   }
 
   @Test
+  void waitsForTheMastersBeforeItCallsAChunkCorrupt() {
+    FakeChunk repaired = world.cluster.chunks.get(0);
+    List<ReplicaLocation> all = repaired.description.replicas();
+    repaired.validReplicas = all.subList(0, 2);
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
+    long length = readRepeatedly(file, 1);
+    repaired.validReplicas.forEach(each -> world.cluster.corrupting.add(each.address()));
+    repaired.validReplicas = all;
+    world.network.down.addAll(FakeNetwork.MASTERS);
+
+    CompletableFuture<List<Slice>> read = file.read(5, 1, length);
+    world.runMillis(4_000);
+    world.network.down.removeAll(FakeNetwork.MASTERS);
+    assertEquals(world.cluster.content()[5], join(world.await(read))[0]);
+  }
+
+  @Test
   void failsAsUnavailableWhileAnIntactReplicaMayBeDown() {
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
       world.cluster.corrupting.add(FakeCluster.server(i));

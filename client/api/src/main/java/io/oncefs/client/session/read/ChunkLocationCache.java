@@ -202,8 +202,8 @@ public final class ChunkLocationCache {
   }
 
   /**
-   * Refreshes a chunk's locations. The future completes when the lookup has succeeded or failed.
-   * The entry stays if no master answers, because its replicas still may.
+   * Refreshes a chunk's locations. The future says whether a master has answered. The entry stays
+   * if no master answers, because its replicas still may.
    */
   CompletableFuture<Boolean> refresh(ChunkInfo chunk) {
     CompletableFuture<Boolean> inFlight = refreshes.get(chunk);
@@ -223,18 +223,23 @@ public final class ChunkLocationCache {
           finishRefresh(
               chunk,
               stillValid,
+              /* answered= */ true,
               () -> addChunks(answer.chunks(), answer.layoutOrPlain().truncations().count(), 0));
         },
-        failure -> finishRefresh(chunk, failure.kind() == Failure.Kind.UNAVAILABLE, () -> {}));
+        failure -> {
+          boolean unanswered = failure.kind() == Failure.Kind.UNAVAILABLE;
+          finishRefresh(chunk, unanswered, !unanswered, () -> {});
+        });
     return refreshed.copy();
   }
 
-  private void finishRefresh(ChunkInfo chunk, boolean stillValid, Runnable update) {
+  private void finishRefresh(
+      ChunkInfo chunk, boolean stillValid, boolean answered, Runnable update) {
     if (!stillValid) {
       forget(chunk);
     }
     update.run();
-    Objects.requireNonNull(refreshes.remove(chunk)).complete(true);
+    Objects.requireNonNull(refreshes.remove(chunk)).complete(answered);
   }
 
   private void forget(ChunkInfo chunk) {

@@ -57,6 +57,9 @@ final class ReplicaRead {
   private @Nullable Backoff backoff;
   private int corruptRounds;
 
+  /** Whether the masters named this round's replicas. An older list may lack an intact one. */
+  private boolean locationsCurrent;
+
   /** Grows with the rounds in which a replica was silent. */
   private final AttemptTimeout timeout = new AttemptTimeout();
 
@@ -141,7 +144,13 @@ final class ReplicaRead {
     CompletableFuture<Boolean> refreshed = source.chunks().refresh(stale.chunk());
     long waitNanos = Math.min(REFRESH_WAIT_NANOS, Math.max(0, deadlineNanos - context.now()) / 2);
     context.loop().after(waitNanos, () -> refreshed.complete(false));
-    context.when(refreshed, answered -> locate(), this::fail);
+    context.when(
+        refreshed,
+        answered -> {
+          locationsCurrent = answered;
+          locate();
+        },
+        this::fail);
   }
 
   private void startRound(CachedChunk found) {
@@ -319,10 +328,11 @@ final class ReplicaRead {
     backoff = pauses;
     long pause = pauses.nextNanos();
     boolean tooLate = context.now() + pause >= deadlineNanos;
-    if (tooLate || corruptRounds >= ROUNDS_IF_CORRUPT) {
+    boolean lost = allCorrupt && locationsCurrent;
+    if (tooLate || (lost && corruptRounds >= ROUNDS_IF_CORRUPT)) {
       fail(
           Failure.of(
-              allCorrupt ? Failure.Kind.CORRUPT : Failure.Kind.UNAVAILABLE,
+              lost ? Failure.Kind.CORRUPT : Failure.Kind.UNAVAILABLE,
               "no replica could serve offset "
                   + offset
                   + " of "

@@ -85,10 +85,16 @@ public final class UpgradeWorkload extends ActorWorkload {
     run.await(client.session().pause(3 * SECOND), "every chunkserver to register");
     if (!old.isAutomatic()) {
       // A new cluster of that release begins at its newest level.
-      run.await(
-          client.session().ask(new MasterRequest.RaiseFeatureLevel(old), MasterReply.Noted.class),
-          "the first level");
+      if (!run.await(
+          raiseToOld(client).handle((done, refused) -> refused == null), "the first level")) {
+        run.await(client.session().pause(3 * SECOND), "a late chunkserver's first heartbeat");
+        run.await(raiseToOld(client), "the first level");
+      }
     }
+  }
+
+  private CompletableFuture<MasterReply.Noted> raiseToOld(SimClient client) {
+    return client.session().ask(new MasterRequest.RaiseFeatureLevel(old), MasterReply.Noted.class);
   }
 
   @Override

@@ -186,7 +186,8 @@ final class MirrorSession {
                     .thenCompose(
                         paused -> link.apply(List.of(new MirrorStep.Heartbeat(active.lagMillis()))))
                     .thenApply(sent -> true)),
-        load(status).thenCompose(loaded -> link.repeat(() -> round(feed).thenApply(done -> true))));
+        load(status, feed)
+            .thenCompose(loaded -> link.repeat(() -> round(feed).thenApply(done -> true))));
   }
 
   /** The previous session may have finished its listing while the copy was still incomplete. */
@@ -200,11 +201,11 @@ final class MirrorSession {
   }
 
   /** The target does not record what an incomplete copy lacks, so that may be anything. */
-  private CompletableFuture<Void> load(MirrorStatus status) {
+  private CompletableFuture<Void> load(MirrorStatus status, FeedReader feed) {
     return (status.phase() == MirrorStatus.Phase.COPYING
             ? names.copyAll()
             : status.isComplete() ? Link.done() : names.findArrived())
-        .thenCompose(copied -> snapshots.refresh())
+        .thenCompose(copied -> listAgainIfExposed(feed))
         .thenCompose(listed -> active.load())
         .thenRun(
             () -> {
@@ -301,12 +302,23 @@ final class MirrorSession {
     stagingCleared = true;
     return link.apply(List.of(new MirrorStep.ClearStaging()))
         .thenCompose(cleared -> active.load())
-        .thenCompose(loaded -> snapshots.isAnyCopyExposed())
-        .thenAccept(
+        // A snapshot that was renamed has the path of its copy only now.
+        .thenCompose(loaded -> listAgainIfExposed(feed));
+  }
+
+  /**
+   * The listing exempts the copies of snapshots, and the target refuses a promotion until it ends.
+   */
+  private CompletableFuture<Void> listAgainIfExposed(FeedReader feed) {
+    return snapshots
+        .isAnyCopyExposed()
+        .thenCompose(
             exposed -> {
-              if (exposed) {
-                feed.listAgain();
+              if (!exposed) {
+                return Link.done();
               }
+              feed.listAgain();
+              return recordProgress(feed);
             });
   }
 }

@@ -12,6 +12,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.ChunkLocation;
 import io.oncefs.client.FileEvent;
 import io.oncefs.client.Mirror;
+import io.oncefs.client.MirrorInfo;
 import io.oncefs.client.MirrorOptions;
 import io.oncefs.client.OnceFs;
 import java.io.ByteArrayInputStream;
@@ -162,6 +163,9 @@ class StoredFeaturesIT {
       await()
           .atMost(PATIENCE)
           .until(() -> text(fs, "/copy/log").equals(lines(1, 20)) && fs.exists("/copy/later"));
+      await()
+          .atMost(PATIENCE)
+          .until(() -> fs.mirrors().get(0).state() == MirrorInfo.State.FOLLOWING);
       fs.promoteMirror("/copy", false);
       mirror.awaitPromotion();
     }

@@ -25,6 +25,7 @@ import io.oncefs.runtime.real.RealHost;
 import io.oncefs.runtime.real.SmallDisk;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ class FullDiskTest {
   @TempDir Path temporary;
   private final ConcurrentLinkedQueue<Throwable> faults = new ConcurrentLinkedQueue<>();
   private final RealHost host = new RealHost((what, cause) -> faults.add(cause));
-  private final Network network = Network.open(host);
+  private final Network network = Network.open(host, Credentials.PLAINTEXT);
   private final GrpcMasterCalls calls = new GrpcMasterCalls(network);
   private long requests;
 

@@ -24,6 +24,7 @@ import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Credentials;
 import io.oncefs.wire.server.CannotListen;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,7 +56,7 @@ class MasterServerTest {
 
   private final Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
   private final RealHost host = new RealHost((what, cause) -> faults.add(cause));
-  private final Network network = Network.open(host);
+  private final Network network = Network.open(host, Credentials.PLAINTEXT);
   private final GrpcMasterCalls calls = new GrpcMasterCalls(network);
   private final List<MasterConfig> configs = new ArrayList<>();
   private final List<MasterServer> servers = new ArrayList<>();

@@ -157,12 +157,9 @@ public final class OnceFsBuilder {
 
   private Credentials credentials() {
     try {
-      if (tokenSupplier != null) {
-        return Credentials.forClient(tls, tokenSupplier);
-      }
-      return tls.directory() == null && tls.token().isEmpty()
-          ? Credentials.processDefault()
-          : Credentials.forClient(tls);
+      return tokenSupplier == null
+          ? Credentials.forClient(tls)
+          : Credentials.forClient(tls, tokenSupplier);
     } catch (IOException unusable) {
       throw new IllegalArgumentException(Credentials.explain(unusable), unusable);
     }

@@ -91,11 +91,6 @@ public final class Network implements AutoCloseable {
         });
   }
 
-  /** Starts the threads. Connections use the process's default credentials. */
-  public static Network open(Host host) {
-    return open(host, Credentials.processDefault());
-  }
-
   /** Starts the threads. Connections use these credentials. */
   public static Network open(Host host, Credentials credentials) {
     return new Network(host, false, credentials);

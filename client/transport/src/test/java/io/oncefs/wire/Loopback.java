@@ -14,6 +14,7 @@ import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.client.GrpcChunkCalls;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Credentials;
 import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
@@ -40,7 +41,8 @@ public final class Loopback implements AutoCloseable {
   record Outcome<R>(R reply, CallFailure failure, String detail) {}
 
   final Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
-  final Network network = Network.open(new RealHost((what, cause) -> faults.add(cause)));
+  final Network network =
+      Network.open(new RealHost((what, cause) -> faults.add(cause)), Credentials.PLAINTEXT);
   final GrpcChunkCalls chunkCalls = new GrpcChunkCalls(network);
   final GrpcMasterCalls masterCalls = new GrpcMasterCalls(network);
   private final Deque<GrpcServer> servers = new ArrayDeque<>();

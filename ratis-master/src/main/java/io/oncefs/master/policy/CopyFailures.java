@@ -1,5 +1,6 @@
 package io.oncefs.master.policy;
 
+import io.oncefs.common.Backoff;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import java.util.HashMap;

@@ -57,6 +57,12 @@ public record TlsSettings(
         root.getInt(CONNECTIONS));
   }
 
+  /** Returns these settings by their keys, in the form that a client's builder takes. */
+  public Map<String, String> toMap() {
+    return Map.of(
+        DIRECTORY, directory == null ? "" : directory.toString(), MODE, mode.name(), TOKEN, token);
+  }
+
   public TlsSettings withDirectory(Path changed) {
     return new TlsSettings(changed, mode, token, connectionsPerUser);
   }

@@ -46,8 +46,6 @@ public final class Credentials {
 
   private static final int VERIFIED_MAX = 4_096;
 
-  private static volatile Credentials processDefault = PLAINTEXT;
-
   private final TlsSettings settings;
   private final @Nullable Path directory;
 
@@ -105,17 +103,6 @@ public final class Credentials {
     Credentials credentials = new Credentials(settings, directory, role);
     credentials.readIfChanged(directory);
     return credentials;
-  }
-
-  /**
-   * Returns the credentials of clients that are given none, as {@code SSLContext} has a default.
-   */
-  public static Credentials processDefault() {
-    return processDefault;
-  }
-
-  public static void setProcessDefault(Credentials credentials) {
-    processDefault = credentials;
   }
 
   /** Returns the reason why credentials could not be loaded. */

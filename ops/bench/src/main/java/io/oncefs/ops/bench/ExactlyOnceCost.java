@@ -47,7 +47,7 @@ public final class ExactlyOnceCost implements AutoCloseable {
       implements AutoCloseable {
     static Side of(ProcessCluster cluster, Clock clock) {
       Processes processes = new Processes(clock).add(cluster);
-      return new Side(cluster, OnceFs.connect(cluster.masters()), processes);
+      return new Side(cluster, cluster.connect(), processes);
     }
 
     @Override

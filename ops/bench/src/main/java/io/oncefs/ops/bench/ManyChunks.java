@@ -31,6 +31,7 @@ import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.runtime.real.Threads;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class ManyChunks {
   private final ServerProcess server;
   private final ReplicaLocation location;
   private final Content content;
-  private final AdminClient admin = new AdminClient();
+  private final AdminClient admin = new AdminClient(Credentials.PLAINTEXT);
 
   /**
    * Creates the benchmark for a cluster whose only chunkserver holds all chunks of the population.
@@ -107,7 +108,8 @@ public final class ManyChunks {
   /** Measures list, verify and read requests from one thread, and then memory use. */
   public List<Figures> measureRequests(Schedule times) throws IOException, InterruptedException {
     List<Figures> all = new ArrayList<>();
-    try (ChunkInspector inspector = ChunkInspector.connect(cluster.masterAddresses())) {
+    try (ChunkInspector inspector =
+        ChunkInspector.connect(cluster.masterAddresses(), cluster.credentials())) {
       // Connect and warm up before measuring.
       verify(inspector, Population.chunk(0));
       Figures unused = list(inspector);

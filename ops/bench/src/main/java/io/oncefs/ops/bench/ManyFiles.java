@@ -21,6 +21,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.Threads;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ public final class ManyFiles {
   private final Population population;
   private final Processes processes;
   private final Clock clock;
-  private final AdminClient admin = new AdminClient();
+  private final AdminClient admin = new AdminClient(Credentials.PLAINTEXT);
   private final AtomicLong created = new AtomicLong();
 
   /** Creates the benchmark for a cluster whose masters started with this population. */
@@ -190,7 +191,7 @@ public final class ManyFiles {
     for (String each : cluster.masterAddresses()) {
       // Poll over HTTP first, because a gRPC channel backs off after each refused connection.
       if (isLeader(each)) {
-        try (MasterProbe probe = new MasterProbe()) {
+        try (MasterProbe probe = new MasterProbe(Credentials.PLAINTEXT)) {
           return probe.ask(each, request).filter(MasterReply.Status.class::isInstance).isPresent();
         }
       }

@@ -15,6 +15,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.Threads;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ public final class ManyServers {
    * Extrapolates if it has not finished within the limit.
    */
   public Figures census(Duration limit) throws IOException, InterruptedException, TimedOut {
-    try (MasterProbe probe = new MasterProbe()) {
+    try (MasterProbe probe = new MasterProbe(Credentials.PLAINTEXT)) {
       String leader = cluster.masterAddresses().get(cluster.leader());
       MasterReply.Identity identity =
           probe.identify(leader).orElseThrow(() -> new IOException(leader + " does not answer"));
@@ -136,7 +137,7 @@ public final class ManyServers {
   private Figures openTails(Schedule times) throws IOException, InterruptedException, TimedOut {
     AtomicLong opened = new AtomicLong();
     String leader = cluster.masterAddresses().get(cluster.leader());
-    try (MasterProbe probe = new MasterProbe()) {
+    try (MasterProbe probe = new MasterProbe(Credentials.PLAINTEXT)) {
       return Operations.run(
           key("open-tail"),
           1,

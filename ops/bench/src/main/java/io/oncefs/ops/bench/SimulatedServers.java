@@ -20,6 +20,7 @@ import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Credentials;
 import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public final class SimulatedServers implements AutoCloseable {
 
   private final RealHost host = new RealHost(new HaltOnFault());
   private final Clock clock = host.clock();
-  private final Network network = Network.open(host);
+  private final Network network = Network.open(host, Credentials.PLAINTEXT);
   private final GrpcMasterCalls calls = new GrpcMasterCalls(network);
   private final EventLoop loop = host.newLoop("bench-crowd");
   private final List<GrpcServer> servers = new ArrayList<>();

@@ -38,7 +38,7 @@ public final class Version implements Callable<Integer>, IVersionProvider {
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
     if (servers) {
-      printServers(new Masters(cluster.masters()).versions());
+      printServers(Masters.of(cluster).versions());
     } else if (options.wantsJson()) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("version", BuildVersion.current());

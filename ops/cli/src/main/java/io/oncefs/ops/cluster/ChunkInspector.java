@@ -29,6 +29,7 @@ import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Credentials;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -69,8 +70,8 @@ public final class ChunkInspector implements AutoCloseable {
    *
    * @param masters the masters' addresses, as host:port
    */
-  public static ChunkInspector connect(List<String> masters) {
-    return connect(masters, problem -> {});
+  public static ChunkInspector connect(List<String> masters, Credentials credentials) {
+    return connect(masters, credentials, problem -> {});
   }
 
   /**
@@ -78,9 +79,10 @@ public final class ChunkInspector implements AutoCloseable {
    *
    * @param stalled receives the reason when the masters are slow to answer; must not block
    */
-  public static ChunkInspector connect(List<String> masters, Consumer<String> stalled) {
+  public static ChunkInspector connect(
+      List<String> masters, Credentials credentials, Consumer<String> stalled) {
     RealHost host = new RealHost(new HaltOnFault());
-    Network network = Network.open(host);
+    Network network = Network.open(host, credentials);
     GrpcChunkCalls chunkCalls = new GrpcChunkCalls(network);
     GrpcMasterCalls masterCalls = new GrpcMasterCalls(network);
     SessionEvents events =

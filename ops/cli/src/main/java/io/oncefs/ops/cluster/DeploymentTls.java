@@ -64,18 +64,17 @@ public final class DeploymentTls {
     }
   }
 
-  /** Makes the deployment's administrator the default identity of this process, if it has one. */
-  public static void useAsDefault(DeploymentHome home) throws IOException {
-    if (exists(home)) {
-      Credentials.setProcessDefault(
-          Credentials.forClient(TlsSettings.PLAINTEXT.withDirectory(directory(home))));
-    }
+  /** Returns the credentials of the deployment's administrator; plaintext if it has none. */
+  public static Credentials administrator(DeploymentHome home) throws IOException {
+    return exists(home)
+        ? Credentials.forClient(TlsSettings.PLAINTEXT.withDirectory(directory(home)))
+        : Credentials.PLAINTEXT;
   }
 
-  /** Returns the command that gets a page of an admin port with the process's default identity. */
-  public static String curl(String server, String path) {
-    Path top = Credentials.processDefault().settings().directory();
-    String url = ShellWord.of(AdminClient.url(server) + path);
+  /** Returns the command that gets a page of an admin port with these credentials. */
+  public static String curl(String server, String path, Credentials credentials) {
+    Path top = credentials.settings().directory();
+    String url = ShellWord.of(AdminClient.url(server, credentials) + path);
     if (top == null) {
       return "curl " + url;
     }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cluster;
 
+import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.master.log.LogStatus;
@@ -17,6 +18,7 @@ import io.oncefs.ops.http.view.NodeView;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,6 +194,16 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the masters' addresses in the form that clients accept. */
   public String masters() {
     return quorum.masterList();
+  }
+
+  /** Returns the credentials of the cluster's administrator. */
+  public Credentials credentials() throws IOException {
+    return DeploymentTls.administrator(home);
+  }
+
+  /** Returns a new client with those credentials, which the caller closes. */
+  public OnceFs connect() throws IOException {
+    return OnceFs.builder(masters(), credentials().settings().toMap()).connect();
   }
 
   public List<String> masterAddresses() {

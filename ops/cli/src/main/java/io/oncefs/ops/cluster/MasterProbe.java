@@ -10,6 +10,7 @@ import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,8 +29,17 @@ public final class MasterProbe implements AutoCloseable {
   private static final Duration GRACE_PERIOD = Duration.ofMillis(200);
 
   private final RealHost host = new RealHost(new HaltOnFault());
-  private final Network network = Network.open(host);
-  private final GrpcMasterCalls calls = new GrpcMasterCalls(network);
+  private final Network network;
+  private final GrpcMasterCalls calls;
+
+  public MasterProbe(Credentials credentials) {
+    network = Network.open(host, credentials);
+    calls = new GrpcMasterCalls(network);
+  }
+
+  public Credentials credentials() {
+    return network.credentials();
+  }
 
   /**
    * Sends a request to exactly this master.

@@ -13,6 +13,7 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -96,7 +97,8 @@ final class Contents {
 
   static List<ChunkInfo> chunks(SharedCluster cluster, String path) throws Exception {
     List<ChunkInfo> chunks = new ArrayList<>();
-    try (ChunkInspector inspector = ChunkInspector.connect(List.of(cluster.masters()))) {
+    try (ChunkInspector inspector =
+        ChunkInspector.connect(List.of(cluster.masters()), Credentials.PLAINTEXT)) {
       inspector.forEachChunk(new FileId(cluster.fs().stat(path).id()), chunks::add);
     }
     return chunks;
@@ -105,7 +107,8 @@ final class Contents {
   /** Asks the chunkservers how many replicas of these chunks they still have. */
   static int replicasOnDisk(SharedCluster cluster, List<ChunkInfo> chunks) throws Exception {
     int found = 0;
-    try (ChunkInspector inspector = ChunkInspector.connect(List.of(cluster.masters()))) {
+    try (ChunkInspector inspector =
+        ChunkInspector.connect(List.of(cluster.masters()), Credentials.PLAINTEXT)) {
       for (ChunkInfo chunk : chunks) {
         ChunkRequest firstByte = new ChunkRequest.Read(chunk.description().chunk(), 0, 1, 1, 0);
         for (ReplicaLocation replica : chunk.description().replicas()) {

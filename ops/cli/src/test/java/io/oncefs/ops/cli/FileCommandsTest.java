@@ -14,6 +14,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -270,7 +271,8 @@ class FileCommandsTest {
   @Test
   void listsTheChunksOfAJustDeletedFile() throws Exception {
     fs.append("/doomed", "a".getBytes(UTF_8));
-    try (ChunkInspector inspector = ChunkInspector.connect(List.of(cluster.masters()))) {
+    try (ChunkInspector inspector =
+        ChunkInspector.connect(List.of(cluster.masters()), Credentials.PLAINTEXT)) {
       FileId file = inspector.stat("/doomed").file();
       fs.delete("/doomed", false);
       List<ChunkInfo> chunks = new ArrayList<>();

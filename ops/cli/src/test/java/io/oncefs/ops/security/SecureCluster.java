@@ -106,7 +106,6 @@ public final class SecureCluster implements BeforeAllCallback, AfterAllCallback 
     }
     servers.close();
     auditLogger().detachAppender(recorder);
-    Credentials.setProcessDefault(Credentials.PLAINTEXT);
     DurableFiles.deleteTree(home.directory());
   }
 

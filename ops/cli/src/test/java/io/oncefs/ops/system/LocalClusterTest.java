@@ -23,6 +23,7 @@ import io.oncefs.ops.history.NumberedAppends;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Credentials;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -120,7 +121,7 @@ class LocalClusterTest {
   @Test
   @Order(1)
   void everyMasterReportsItsStatusAndOneLeads() throws Exception {
-    AdminClient admin = new AdminClient();
+    AdminClient admin = new AdminClient(Credentials.PLAINTEXT);
     // A pause of this process may change the leader between the requests.
     Await.until("one leader", Duration.ofMinutes(1), () -> leadersAmongReady(admin) == 1);
   }
@@ -165,7 +166,7 @@ class LocalClusterTest {
       assertEquals(List.of(), HistoryChecker.check(history, content));
     }
     assertEquals(6_000, history.size());
-    AdminClient admin = new AdminClient();
+    AdminClient admin = new AdminClient(Credentials.PLAINTEXT);
     for (int i = 0; i < 3; i++) {
       if (i != leader) {
         String http = cluster.endpoints().get(i).http();

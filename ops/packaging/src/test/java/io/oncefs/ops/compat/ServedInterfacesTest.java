@@ -23,6 +23,7 @@ import io.oncefs.ops.s3.Gateway;
 import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.wire.security.Credentials;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
@@ -85,7 +86,7 @@ class ServedInterfacesTest {
   private static Gateway gateway;
   private static String local;
 
-  private final AdminClient http = new AdminClient();
+  private final AdminClient http = new AdminClient(Credentials.PLAINTEXT);
 
   @BeforeAll
   static void start() throws Exception {
@@ -101,7 +102,7 @@ class ServedInterfacesTest {
             cluster.masters(), TlsSettings.PLAINTEXT, new Ports().freeRange(3));
     gateway =
         Gateway.provider().orElseThrow().start(settings, "", new AdminGuard("", any -> false));
-    AdminClient client = new AdminClient();
+    AdminClient client = new AdminClient(Credentials.PLAINTEXT);
     assertEquals(200, client.get(gateway.address(), "/").status());
     // The request is counted after its response.
     Awaitility.await()

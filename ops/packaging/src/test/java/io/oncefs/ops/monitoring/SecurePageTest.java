@@ -10,11 +10,9 @@ import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.LocalCluster;
-import io.oncefs.wire.security.Credentials;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -26,11 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class SecurePageTest {
   @TempDir private Path directory;
-
-  @AfterEach
-  void forgetTheIdentity() {
-    Credentials.setProcessDefault(Credentials.PLAINTEXT);
-  }
 
   private static String run(DeploymentHome home, String line) {
     List<String> arguments = new ArrayList<>(List.of(line.split(" ", -1)));

@@ -31,6 +31,7 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -194,7 +195,8 @@ class StoredDataIT {
         .ok();
 
     try (OnceFs fs = OnceFs.connect(MASTERS);
-        ChunkInspector inspector = ChunkInspector.connect(List.of("127.0.0.1:14640"))) {
+        ChunkInspector inspector =
+            ChunkInspector.connect(List.of("127.0.0.1:14640"), Credentials.PLAINTEXT)) {
       FileId original = new FileId(fs.stat("/data/numbers").id());
       ChunkDescription unshared =
           inspector.chunkAt(original, 2_000 * LINE).orElseThrow().description();

@@ -37,36 +37,33 @@ public final class AdminClient {
 
   private static final Duration POST_TIMEOUT = Duration.ofSeconds(15);
 
-  private final Supplier<Credentials> credentials;
-  private @Nullable Credentials builtFor;
+  private final Credentials credentials;
   private @Nullable HttpClient client;
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
 
-  /** Uses the process's default credentials, as they are at each request. */
-  public AdminClient() {
-    this.credentials = Credentials::processDefault;
-  }
-
   public AdminClient(Credentials credentials) {
-    this.credentials = () -> credentials;
+    this.credentials = credentials;
   }
 
-  /** Returns the URL of an admin port under the process's default credentials, without a slash. */
-  public static String url(String server) {
-    return (Credentials.processDefault().connectsWithTls() ? "https://" : "http://") + server;
+  /** Returns the URL of an admin port for a client with these credentials, without a slash. */
+  public static String url(String server, Credentials credentials) {
+    return (credentials.connectsWithTls() ? "https://" : "http://") + server;
   }
 
-  private synchronized HttpClient client(Credentials current) {
-    if (client == null || !current.equals(builtFor)) {
+  public String url(String server) {
+    return url(server, credentials);
+  }
+
+  private synchronized HttpClient client() {
+    if (client == null) {
       HttpClient.Builder builder =
           HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(GET_TIMEOUT);
-      if (current.isEnabled()) {
+      if (credentials.isEnabled()) {
         builder
-            .sslContext(current.jdkContext(Set.of(Role.MASTER, Role.CHUNKSERVER, Role.GATEWAY)))
+            .sslContext(credentials.jdkContext(Set.of(Role.MASTER, Role.CHUNKSERVER, Role.GATEWAY)))
             .sslParameters(new SSLParameters(null, new String[] {Credentials.PROTOCOL}));
       }
       client = builder.build();
-      builtFor = current;
     }
     return client;
   }
@@ -74,20 +71,19 @@ public final class AdminClient {
   /** While a cluster moves to TLS, its admin ports speak either HTTP or HTTPS. */
   private CompletableFuture<HttpResponse<String>> send(
       String server, String path, @Nullable String postToken) {
-    Credentials current = credentials.get();
-    current.reload();
-    HttpClient http = client(current);
+    credentials.reload();
+    HttpClient http = client();
     Supplier<CompletableFuture<HttpResponse<String>>> secure =
         () ->
             http.sendAsync(
-                request("https://" + server + path, current.bearerToken(), postToken),
+                request("https://" + server + path, credentials.bearerToken(), postToken),
                 BodyHandlers.ofString());
-    if (current.requiresTls()) {
+    if (credentials.requiresTls()) {
       return secure.get();
     }
     CompletableFuture<HttpResponse<String>> plain =
         http.sendAsync(request("http://" + server + path, "", postToken), BodyHandlers.ofString());
-    return current.isEnabled() ? plain.exceptionallyCompose(unanswered -> secure.get()) : plain;
+    return credentials.isEnabled() ? plain.exceptionallyCompose(unanswered -> secure.get()) : plain;
   }
 
   /** The status and the text body of a response. */
@@ -180,7 +176,7 @@ public final class AdminClient {
       }
     }
     boolean hungUp = String.valueOf(failed.getMessage()).contains("parser received no bytes");
-    return hungUp && !credentials.get().isEnabled()
+    return hungUp && !credentials.isEnabled()
         ? new IOException(
             server + " closed the connection; if this port expects TLS, set oncefs.tls.dir", failed)
         : failed;

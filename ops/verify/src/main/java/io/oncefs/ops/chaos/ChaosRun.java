@@ -81,7 +81,7 @@ public final class ChaosRun {
     }
     try (ProcessCluster cluster = ProcessCluster.start(plan.work(), testbed);
         History history = new History(plan.report().resolve("history.jsonl"))) {
-      Load load = new Load(cluster.masters(), clock, history, waits, FILES, plan.appendInterval());
+      Load load = new Load(cluster::connect, clock, history, waits, FILES, plan.appendInterval());
       codeEveryChunk(cluster);
       load.start();
       load.awaitProgress(PROGRESS_LIMIT);
@@ -97,8 +97,9 @@ public final class ChaosRun {
   /** Has the chunks of one file coded as soon as they are sealed, however small they are. */
   private static void codeEveryChunk(ProcessCluster cluster)
       throws IOException, InterruptedException {
-    try (ChunkInspector masters = ChunkInspector.connect(cluster.masterAddresses());
-        OnceFs fs = OnceFs.connect(cluster.masters())) {
+    try (ChunkInspector masters =
+            ChunkInspector.connect(cluster.masterAddresses(), cluster.credentials());
+        OnceFs fs = cluster.connect()) {
       masters.changeTier(request -> new TierChange.SetTier(request, Tier.of(CODE, 1)));
       fs.setStoragePolicy(CODED_FILE, new StoragePolicy(CODE.name(), Duration.ZERO));
     } catch (ChunkInspector.Failed failed) {
@@ -237,9 +238,10 @@ public final class ChaosRun {
     if (ended != null) {
       throw new IOException(ended);
     }
-    try (OnceFs fs = OnceFs.connect(cluster.masters());
+    try (OnceFs fs = cluster.connect();
         ReplicaAudit audit =
-            new ReplicaAudit(cluster.masterAddresses().get(cluster.leader()), damaged)) {
+            new ReplicaAudit(
+                cluster.masterAddresses().get(cluster.leader()), cluster.credentials(), damaged)) {
       Duration repair = awaitRepair(audit);
       for (String file : FILES) {
         reads += history.reads(file).size();

@@ -15,6 +15,7 @@ import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,9 +35,9 @@ final class ReplicaAudit implements AutoCloseable {
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int PAGE = 100;
 
-  private final Network network = Network.open(new RealHost(new HaltOnFault()));
-  private final GrpcChunkCalls calls = new GrpcChunkCalls(network);
-  private final MasterProbe probe = new MasterProbe();
+  private final Network network;
+  private final GrpcChunkCalls calls;
+  private final MasterProbe probe;
   private final String leader;
   private final Set<String> damaged;
   private final List<String> anomalies = new ArrayList<>();
@@ -50,7 +51,10 @@ final class ReplicaAudit implements AutoCloseable {
    * @param damaged the host:port of each chunkserver whose replicas may fail to read, but must not
    *     return wrong bytes
    */
-  ReplicaAudit(String leader, Set<String> damaged) {
+  ReplicaAudit(String leader, Credentials credentials, Set<String> damaged) {
+    this.network = Network.open(new RealHost(new HaltOnFault()), credentials);
+    this.calls = new GrpcChunkCalls(network);
+    this.probe = new MasterProbe(credentials);
     this.leader = leader;
     this.damaged = Set.copyOf(damaged);
   }

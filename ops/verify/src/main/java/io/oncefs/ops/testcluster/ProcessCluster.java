@@ -1,5 +1,6 @@
 package io.oncefs.ops.testcluster;
 
+import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.ops.cluster.Await;
@@ -21,6 +22,7 @@ import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,13 +44,16 @@ public final class ProcessCluster implements AutoCloseable {
   private final DeploymentHome home;
   private final List<ServerProcess> masters = new ArrayList<>();
   private final List<ServerProcess> chunkservers = new ArrayList<>();
-  private final AdminClient admin = new AdminClient();
-  private final MasterProbe probe = new MasterProbe();
+  private final AdminClient admin;
+  private final MasterProbe probe;
 
-  private ProcessCluster(Quorum quorum, ServerEnvironment environment, DeploymentHome home) {
+  private ProcessCluster(Quorum quorum, ServerEnvironment environment, DeploymentHome home)
+      throws IOException {
     this.quorum = quorum;
     this.environment = environment;
     this.home = home;
+    this.probe = new MasterProbe(DeploymentTls.administrator(home));
+    this.admin = new AdminClient(credentials());
   }
 
   /**
@@ -67,7 +72,7 @@ public final class ProcessCluster implements AutoCloseable {
     home.prepare();
     Quorum quorum = new Quorum(new ClusterId(host.entropy().nextId()), environment.masters());
     ClusterFile.write(home.configuration(), quorum);
-    DeploymentTls.useAsDefault(home);
+
     ProcessCluster cluster = new ProcessCluster(quorum, environment, home);
     try {
       for (String each : environment.masters()) {
@@ -194,6 +199,21 @@ public final class ProcessCluster implements AutoCloseable {
   /** Returns the masters' addresses in the form that clients accept. */
   public String masters() {
     return quorum.masterList();
+  }
+
+  /** Returns the credentials of the cluster's administrator. */
+  public Credentials credentials() {
+    return probe.credentials();
+  }
+
+  /** Returns a new client with those credentials, which the caller closes. */
+  public OnceFs connect() {
+    return OnceFs.builder(masters(), credentials().settings().toMap()).connect();
+  }
+
+  /** Returns a client of the admin ports with those credentials. */
+  public AdminClient admin() {
+    return admin;
   }
 
   public List<String> masterAddresses() {

@@ -15,6 +15,7 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -149,7 +150,8 @@ class CodedLogTest {
     }
     cluster.awaitReady();
     List<ChunkId> coded = new ArrayList<>();
-    try (ChunkInspector masters = ChunkInspector.connect(cluster.masterAddresses())) {
+    try (ChunkInspector masters =
+        ChunkInspector.connect(cluster.masterAddresses(), Credentials.PLAINTEXT)) {
       masters.forEachChunk(
           masters.stat(LOG).file(),
           each -> {

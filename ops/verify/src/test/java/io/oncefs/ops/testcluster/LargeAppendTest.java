@@ -9,6 +9,7 @@ import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -114,7 +115,8 @@ class LargeAppendTest {
     // Nothing else takes an id between the transaction and its staged file.
     FileId staged = new FileId(fs.transactions().list().get(0).id() + 1);
     List<ChunkInfo> chunks = new ArrayList<>();
-    try (ChunkInspector inspector = ChunkInspector.connect(cluster.masterAddresses())) {
+    try (ChunkInspector inspector =
+        ChunkInspector.connect(cluster.masterAddresses(), Credentials.PLAINTEXT)) {
       inspector.forEachChunk(staged, chunks::add);
     }
     String primary = chunks.get(chunks.size() - 1).description().primary().address();

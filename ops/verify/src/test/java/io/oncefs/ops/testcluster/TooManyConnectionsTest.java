@@ -11,6 +11,7 @@ import io.oncefs.ops.cluster.Loopback;
 import io.oncefs.ops.cluster.ServerEnvironment;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -94,7 +95,8 @@ class TooManyConnectionsTest {
     String log = Files.readString(server.log());
     assertFalse(log.contains("Too many open files"), log);
     assertEquals(1, log.lines().filter(line -> line.contains("refusing gRPC")).count(), log);
-    String metrics = new AdminClient().get(address.above(2).toString(), "/metrics").body();
+    String metrics =
+        new AdminClient(Credentials.PLAINTEXT).get(address.above(2).toString(), "/metrics").body();
     assertEquals(
         2,
         metrics.lines().filter(line -> line.matches(".*connections_refused.*\\} [1-9].*")).count(),

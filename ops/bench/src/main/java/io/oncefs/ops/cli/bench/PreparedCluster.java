@@ -99,7 +99,7 @@ final class PreparedCluster {
       return;
     }
     try (ProcessCluster cluster = start(directory, name, population, chunkservers, report);
-        OnceFs fs = OnceFs.connect(cluster.masters())) {
+        OnceFs fs = cluster.connect()) {
       Processes processes = new Processes(clock).add(cluster);
       report.say("measuring");
       benchmark.run(cluster, fs, processes);

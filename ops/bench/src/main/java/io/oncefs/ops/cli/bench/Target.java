@@ -14,6 +14,7 @@ import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,13 +93,15 @@ final class Target {
     Path directory = local;
     if (directory == null) {
       pids.forEach(each -> processes.add("pid-" + each, each));
-      return new Ready(existing.connect(), processes, null, existing.masters());
+      return new Ready(
+          existing.connect(), processes, null, existing.masters(), existing.credentials());
     }
     ProcessCluster started =
         ProcessCluster.start(
             directory, Loopback.of(3, 3).with(settings.stream().map(each -> "-D" + each).toList()));
     processes.add(started);
-    return new Ready(OnceFs.connect(started.masters()), processes, started, started.masters());
+    return new Ready(
+        started.connect(), processes, started, started.masters(), started.credentials());
   }
 
   /** Returns a path that no earlier run has used. */
@@ -107,11 +110,17 @@ final class Target {
   }
 
   /** A running cluster and a client that is connected to it. */
-  record Ready(OnceFs fs, Processes processes, @Nullable ProcessCluster started, String masters)
+  record Ready(
+      OnceFs fs,
+      Processes processes,
+      @Nullable ProcessCluster started,
+      String masters,
+      Credentials credentials)
       implements AutoCloseable {
     /** Returns the file offset of each chunk. */
     long[] chunkStarts(String path) throws IOException, InterruptedException {
-      try (ChunkInspector inspector = ChunkInspector.connect(MasterList.parse(masters))) {
+      try (ChunkInspector inspector =
+          ChunkInspector.connect(MasterList.parse(masters), credentials)) {
         LongStream.Builder starts = LongStream.builder();
         inspector.forEachChunk(inspector.stat(path).file(), each -> starts.add(each.start()));
         return starts.build().toArray();

@@ -82,7 +82,7 @@ final class VerifyCommand implements Callable<Integer> {
     options.say("starting 3 masters and 3 chunkservers in " + directory);
     List<Round> rounds;
     try (ProcessCluster cluster = ProcessCluster.start(directory, 3, 3);
-        OnceFs fs = OnceFs.connect(cluster.masters())) {
+        OnceFs fs = cluster.connect()) {
       rounds =
           new ExactlyOnceTrial(cluster, fs, new RealHost(new HaltOnFault()).clock())
               .run(new ExactlyOnceTrial.Plan(writers, records, size, victims), options::say);

@@ -52,7 +52,7 @@ public final class BalanceCommand {
       description = "Shows whether balancing is on, and how full each chunkserver is.")
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    Masters masters = new Masters(cluster.masters());
+    Masters masters = Masters.of(cluster);
     Map<String, JsonNode> summaries = masters.fetch("/v1/chunks/summary");
     Map.Entry<String, JsonNode> leader =
         summaries.entrySet().stream()

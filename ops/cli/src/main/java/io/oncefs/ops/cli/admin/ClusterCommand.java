@@ -30,7 +30,7 @@ public final class ClusterCommand {
       description = "Summarizes the masters, chunkservers and chunks.")
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    Masters masters = new Masters(cluster.masters());
+    Masters masters = Masters.of(cluster);
     Map<String, JsonNode> replies = masters.fetch("/raft/status");
     JsonNode raft = Masters.preferLeader(replies);
     MergedHealth health = masters.health();
@@ -78,7 +78,7 @@ public final class ClusterCommand {
           int seconds)
       throws CommandFailure, InterruptedException {
     RangeCheck.check("--timeout", seconds, 0, SECONDS_MAX);
-    Masters masters = new Masters(cluster.masters());
+    Masters masters = Masters.of(cluster);
     if (wait) {
       try {
         Await.until(

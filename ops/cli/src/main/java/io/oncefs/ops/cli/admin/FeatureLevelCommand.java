@@ -28,7 +28,7 @@ public final class FeatureLevelCommand {
       description = "Shows the cluster's level, and the newest one of this version.")
   int show(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    Map<String, JsonNode> replies = new Masters(cluster.masters()).fetch(Route.VERSION.path());
+    Map<String, JsonNode> replies = Masters.of(cluster).fetch(Route.VERSION.path());
     int level =
         replies.values().stream()
             .mapToInt(each -> each.path("featureLevel").asInt())

@@ -122,7 +122,7 @@ public final class FreeSpaceCommand implements Callable<Integer> {
     }
     // Older masters tell only administrators, on their admin port.
     List<JsonNode> live =
-        new Masters(cluster.masters())
+        Masters.of(cluster)
             .servers()
             .valueStream()
             .filter(each -> each.path("live").asBoolean())

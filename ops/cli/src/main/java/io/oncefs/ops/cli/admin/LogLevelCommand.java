@@ -64,14 +64,11 @@ public final class LogLevelCommand implements Callable<Integer> {
     }
     Settings settings = configuration.load(Section.SHARED);
     String token = settings.adminToken();
+    Masters masters = new Masters(settings.masters(), settings.credentials());
     String address =
-        new Masters(settings.masters())
-            .withAddress(typed)
-            .map(MasterList::withPort)
-            .map(MasterPorts::http)
-            .orElse(typed);
+        masters.withAddress(typed).map(MasterList::withPort).map(MasterPorts::http).orElse(typed);
     try {
-      AdminClient admin = new AdminClient();
+      AdminClient admin = masters.client();
       AdminClient.Reply reply =
           logger == null
               ? admin.get(address, Route.LOG_LEVELS.path())

@@ -7,9 +7,11 @@ import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.FailureMapper;
+import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.ServerVersion;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Masters {
   private static final int OK = 200;
 
-  private final AdminClient client = new AdminClient();
+  private final AdminClient client;
   private final List<String> addresses;
 
   /**
@@ -30,8 +32,19 @@ public final class Masters {
    *
    * @param masters the masters' gRPC addresses as host:port, separated by commas
    */
-  public Masters(String masters) {
+  public Masters(String masters, Credentials credentials) {
     this.addresses = MasterList.parse(masters);
+    this.client = new AdminClient(credentials);
+  }
+
+  /** Returns the masters that a command's options select. */
+  public static Masters of(ClusterOptions cluster) throws CommandFailure {
+    return new Masters(cluster.masters(), cluster.credentials());
+  }
+
+  /** Returns its client, which can ask the other servers of the cluster too. */
+  public AdminClient client() {
+    return client;
   }
 
   public List<String> addresses() {

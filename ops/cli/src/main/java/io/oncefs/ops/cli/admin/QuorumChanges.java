@@ -43,7 +43,7 @@ public final class QuorumChanges {
 
   private final Masters masters;
   private final String token;
-  private final AdminClient admin = new AdminClient();
+  private final AdminClient admin;
 
   /**
    * Creates a client without connecting.
@@ -53,6 +53,7 @@ public final class QuorumChanges {
   public QuorumChanges(Masters masters, String token) {
     this.masters = masters;
     this.token = token;
+    this.admin = masters.client();
   }
 
   /** Returns the leader's status, or empty if there is no leader. */
@@ -239,7 +240,7 @@ public final class QuorumChanges {
     return reply;
   }
 
-  private static void requireAccepted(String http, AdminClient.Reply reply) throws CommandFailure {
+  private void requireAccepted(String http, AdminClient.Reply reply) throws CommandFailure {
     if (reply.status() != OK && reply.status() != ACCEPTED) {
       throw new CommandFailure(code(reply.status()), message(http, reply), "oncefs raft status");
     }
@@ -252,14 +253,11 @@ public final class QuorumChanges {
     return status == BAD_REQUEST ? ExitCode.USAGE : ExitCode.UNAVAILABLE;
   }
 
-  private static String message(String http, AdminClient.Reply reply) {
+  private String message(String http, AdminClient.Reply reply) {
     try {
-      return "the master at "
-          + AdminClient.url(http)
-          + ": "
-          + reply.json().at("/error/message").asText();
+      return "the master at " + admin.url(http) + ": " + reply.json().at("/error/message").asText();
     } catch (IOException notJson) {
-      return AdminClient.url(http) + " answers " + reply.status() + ": " + reply.body();
+      return admin.url(http) + " answers " + reply.status() + ": " + reply.body();
     }
   }
 

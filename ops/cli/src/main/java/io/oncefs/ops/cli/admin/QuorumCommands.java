@@ -66,7 +66,7 @@ abstract class QuorumCommands {
               description = "The masters, by address or node id. Default: all that answer.")
           @Nullable List<String> selected)
       throws CommandFailure, InterruptedException {
-    Masters masters = new Masters(cluster.masters());
+    Masters masters = Masters.of(cluster);
     Map<String, JsonNode> statuses = masters.fetch("/raft/status");
     QuorumChanges changes = changes(cluster);
     Grid grid = Grid.of("master", "id", "index");
@@ -133,10 +133,11 @@ abstract class QuorumCommands {
       @Parameters(paramLabel = "HOST:PORT", description = "The master's gRPC address.")
           String address)
       throws CommandFailure, InterruptedException {
-    String master = new Masters(cluster.masters()).withAddress(address).orElse(address);
+    Masters masters = Masters.of(cluster);
+    String master = masters.withAddress(address).orElse(address);
     QuorumChanges changes = changes(cluster);
     JsonNode leader = changes.leader();
-    JsonNode joiner = status(master);
+    JsonNode joiner = status(masters.client(), master);
     String expected = leader.path("groupId").asText();
     String found = joiner.path("groupId").asText();
     if (!expected.equals(found)) {
@@ -153,9 +154,10 @@ abstract class QuorumCommands {
     return ExitCode.OK.number();
   }
 
-  private static JsonNode status(String master) throws CommandFailure, InterruptedException {
+  private static JsonNode status(AdminClient admin, String master)
+      throws CommandFailure, InterruptedException {
     try {
-      return new AdminClient().get(MasterPorts.http(master), "/raft/status").json();
+      return admin.get(MasterPorts.http(master), "/raft/status").json();
     } catch (IOException unreachable) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
@@ -166,6 +168,6 @@ abstract class QuorumCommands {
   }
 
   private static QuorumChanges changes(ClusterOptions cluster) throws CommandFailure {
-    return new QuorumChanges(new Masters(cluster.masters()), cluster.adminToken());
+    return new QuorumChanges(Masters.of(cluster), cluster.adminToken());
   }
 }

@@ -28,7 +28,7 @@ public final class RaftCommand extends QuorumCommands {
       footer = {"oncefs raft status", "oncefs raft status -o json"})
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    Masters masters = new Masters(cluster.masters());
+    Masters masters = Masters.of(cluster);
     Map<String, JsonNode> replies = masters.fetch("/raft/status");
     JsonNode leader = Masters.preferLeader(replies);
     if (options.wantsJson()) {
@@ -106,7 +106,7 @@ public final class RaftCommand extends QuorumCommands {
       description = "Shows the leader. Exits with 11 if there is none.")
   int leader(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    JsonNode status = Masters.preferLeader(new Masters(cluster.masters()).fetch("/raft/status"));
+    JsonNode status = Masters.preferLeader(Masters.of(cluster).fetch("/raft/status"));
     JsonNode leader = status.path("leader");
     if (leader.isNull()) {
       throw new CommandFailure(

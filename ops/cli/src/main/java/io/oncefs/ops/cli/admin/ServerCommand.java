@@ -141,7 +141,7 @@ public final class ServerCommand {
   private static void leaveOutDecommissioned(ClusterOptions cluster, Set<String> stores)
       throws CommandFailure, InterruptedException {
     String first = stores.iterator().next();
-    for (JsonNode each : new Masters(cluster.masters()).servers()) {
+    for (JsonNode each : Masters.of(cluster).servers()) {
       if (List.of("LEAVING", "LEFT").contains(each.path("duty").asText())) {
         stores.remove(each.path("store").asText());
       }
@@ -160,7 +160,7 @@ public final class ServerCommand {
     String store = StoreNames.resolve(cluster, name).toString();
     Set<String> stores = new LinkedHashSet<>(List.of(store));
     if (all) {
-      JsonNode servers = new Masters(cluster.masters()).servers();
+      JsonNode servers = Masters.of(cluster).servers();
       for (JsonNode each : servers) {
         if (each.path("store").asText().equals(store)) {
           siblings(each, servers).forEach(other -> stores.add(other.path("store").asText()));
@@ -229,7 +229,7 @@ public final class ServerCommand {
             "depending",
             "note",
             "directory");
-    Masters masters = new Masters(cluster.masters());
+    Masters masters = Masters.of(cluster);
     JsonNode servers = masters.servers();
     Map<String, String> directories = new HashMap<>();
     if (servers.valueStream().anyMatch(each -> !siblings(each, servers).isEmpty())) {

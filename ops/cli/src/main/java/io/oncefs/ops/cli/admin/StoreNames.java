@@ -45,7 +45,7 @@ public final class StoreNames {
       return StoreId.parse(name);
     }
     List<String> found =
-        matches(new Masters(cluster.masters()).servers(), name).stream()
+        matches(Masters.of(cluster).servers(), name).stream()
             .map(each -> each.path("store").asText())
             .toList();
     if (found.isEmpty()) {

@@ -11,7 +11,6 @@ import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.Quorum;
-import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.s3.GatewaySettings;
 import java.io.IOException;
 import java.util.List;
@@ -99,7 +98,7 @@ public final class AddGatewayCommand implements Callable<Integer> {
       }
       grid.row(
           name,
-          AdminClient.url(address.toString()),
+          launch.admin().url(address.toString()),
           launch.http(),
           daemons.pid(name).orElse(null),
           running ? "nothing" : "started");

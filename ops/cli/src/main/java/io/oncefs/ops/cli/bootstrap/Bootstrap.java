@@ -14,6 +14,7 @@ import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.protocol.MasterReply.Identity;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -30,13 +31,19 @@ final class Bootstrap {
 
   private final DeploymentHome home;
   private final BootstrapRequest request;
+  private final Credentials credentials;
   private final OutputOptions options;
   private final Duration timeout;
 
   Bootstrap(
-      DeploymentHome home, BootstrapRequest request, OutputOptions options, Duration timeout) {
+      DeploymentHome home,
+      BootstrapRequest request,
+      Credentials credentials,
+      OutputOptions options,
+      Duration timeout) {
     this.home = home;
     this.request = request;
+    this.credentials = credentials;
     this.options = options;
     this.timeout = timeout;
   }
@@ -70,7 +77,7 @@ final class Bootstrap {
     if (Files.exists(home.configuration())) {
       ConfigOptions.check(home.configuration(), Section.MASTER, options::say);
     }
-    try (MasterProbe masters = new MasterProbe()) {
+    try (MasterProbe masters = new MasterProbe(credentials)) {
       run(new LocalMasters(home, localMasters, options), masters);
     }
     return true;
@@ -195,7 +202,9 @@ final class Bootstrap {
     options.say("  oncefs add-chunkserver --dir " + ShellQuote.of(home.directory()) + " --count 3");
     options.say("  oncefs raft status --config " + ShellQuote.of(home.configuration()));
     options.say(
-        "  " + DeploymentTls.curl(MasterPorts.http(request.localMasters().get(0)), "/raft/status"));
+        "  "
+            + DeploymentTls.curl(
+                MasterPorts.http(request.localMasters().get(0)), "/raft/status", credentials));
     options.say("  oncefs stop --dir " + ShellQuote.of(home.directory()));
   }
 

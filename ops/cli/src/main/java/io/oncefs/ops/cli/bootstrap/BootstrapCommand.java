@@ -118,20 +118,19 @@ public final class BootstrapCommand implements Callable<Integer> {
     if (request.masters().size() == 2) {
       options.say("warning: two masters tolerate no failure; use three to tolerate one");
     }
-    prepareTls(home, request);
-    new Bootstrap(home, request, options, Duration.ofSeconds(seconds)).run();
+    new Bootstrap(home, request, prepareTls(home, request), options, Duration.ofSeconds(seconds))
+        .run();
     return 0;
   }
 
-  private void prepareTls(DeploymentHome home, BootstrapRequest request)
+  private Credentials prepareTls(DeploymentHome home, BootstrapRequest request)
       throws IOException, CommandFailure {
     boolean created = ClusterFile.find(home.configuration()).isPresent();
-    if (created) {
-      ConfigOptions.of(home.configuration(), Section.SHARED);
-    } else {
-      Credentials.setProcessDefault(Credentials.PLAINTEXT);
-    }
-    if (created && (secure || certificates != null) && !Credentials.processDefault().isEnabled()) {
+    Credentials credentials =
+        created
+            ? ConfigOptions.of(home.configuration(), Section.SHARED).credentials()
+            : Credentials.PLAINTEXT;
+    if (created && (secure || certificates != null) && !credentials.isEnabled()) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           home.directory() + " holds a plaintext cluster",
@@ -148,14 +147,15 @@ public final class BootstrapCommand implements Callable<Integer> {
             "--secure on several hosts needs this host's certificates: give --tls-dir DIR",
             "oncefs pki init --help");
       }
-      DeploymentTls.useAsDefault(home);
+      credentials = DeploymentTls.administrator(home);
     }
-    if (!Credentials.processDefault().requiresTls()) {
+    if (!credentials.requiresTls()) {
       request.localMasters().stream()
           .flatMap(each -> SecurityStatus.plaintextWarning(each).stream())
           .findFirst()
           .ifPresent(warning -> options.say("warning: " + warning));
     }
+    return credentials;
   }
 
   private List<String> masters(DeploymentHome home) throws IOException, CommandFailure {

@@ -52,7 +52,7 @@ public final class CanStopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
     RangeCheck.check("--timeout", seconds, SECONDS_MIN, SECONDS_MAX);
-    Masters masters = new Masters(cluster.masters());
+    Masters masters = Masters.of(cluster);
     StopWait gate =
         new StopWait(masters, new QuorumChanges(masters, cluster.adminToken()), options::say);
     Optional<String> master = masters.named(server);

@@ -9,7 +9,6 @@ import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.PidFile;
 import io.oncefs.ops.cluster.PortOwner;
 import io.oncefs.ops.cluster.Ports;
-import io.oncefs.ops.http.AdminClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +29,6 @@ final class Daemons {
   private static final int OK = 200;
 
   private final DeploymentHome home;
-  private final AdminClient admin = new AdminClient();
 
   Daemons(DeploymentHome home) {
     this.home = home;
@@ -137,7 +135,7 @@ final class Daemons {
       Await.until(
           name + " to answer on " + launch.http(),
           START_TIMEOUT,
-          () -> !process.isAlive() || admin.get(launch.http(), "/livez").status() == OK);
+          () -> !process.isAlive() || launch.admin().get(launch.http(), "/livez").status() == OK);
     } catch (Await.TimedOut timeout) {
       writePidFileOrStop(starting);
       throw new CommandFailure(

@@ -3,7 +3,6 @@ package io.oncefs.ops.cli.bootstrap;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.ShellQuote;
-import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
@@ -27,12 +26,9 @@ final class HomeOptions {
   private @Nullable Path directory;
 
   DeploymentHome home() {
-    DeploymentHome home =
-        directory == null
-            ? DeploymentHome.inDefaultLocation(name, System.getenv())
-            : new DeploymentHome(directory);
-    ConfigOptions.tryCredentialsOf(home.configuration());
-    return home;
+    return directory == null
+        ? DeploymentHome.inDefaultLocation(name, System.getenv())
+        : new DeploymentHome(directory);
   }
 
   /** Returns the quorum of the selected directory. */

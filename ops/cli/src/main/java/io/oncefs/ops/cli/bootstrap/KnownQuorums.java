@@ -7,6 +7,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.config.Quorum;
+import io.oncefs.wire.security.Credentials;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +36,10 @@ final class KnownQuorums {
   }
 
   /** Collects the quorums of the running masters on all hosts. */
-  static KnownQuorums of(List<String> masters) throws InterruptedException {
+  static KnownQuorums of(List<String> masters, Credentials credentials)
+      throws InterruptedException {
     KnownQuorums known = new KnownQuorums(masters);
-    for (Map.Entry<String, JsonNode> each : running(masters).entrySet()) {
+    for (Map.Entry<String, JsonNode> each : running(masters, credentials).entrySet()) {
       JsonNode status = each.getValue();
       known.memberships.add(
           new Membership(
@@ -50,9 +52,10 @@ final class KnownQuorums {
   }
 
   /** Returns the status of each running master by address. The result may be empty. */
-  static Map<String, JsonNode> running(List<String> masters) throws InterruptedException {
+  static Map<String, JsonNode> running(List<String> masters, Credentials credentials)
+      throws InterruptedException {
     try {
-      return new Masters(String.join(",", masters)).fetch("/raft/status");
+      return new Masters(String.join(",", masters), credentials).fetch("/raft/status");
     } catch (CommandFailure unreachable) {
       return Map.of();
     }

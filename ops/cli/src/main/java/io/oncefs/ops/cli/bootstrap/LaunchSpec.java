@@ -4,8 +4,10 @@ import io.oncefs.common.HostPort;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
+import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.s3.GatewaySettings;
 import java.nio.file.Path;
@@ -18,37 +20,44 @@ import java.util.List;
  * @param flags JVM flags in addition to the launcher's
  * @param http the admin HTTP address, as host:port
  */
-record LaunchSpec(String name, String flags, List<String> arguments, String http) {
+record LaunchSpec(
+    String name, String flags, List<String> arguments, String http, AdminClient admin) {
 
   static LaunchSpec master(DeploymentHome home, Path configuration, String name, String address)
       throws CommandFailure {
+    Settings settings = ConfigOptions.of(configuration, Section.MASTER);
     return new LaunchSpec(
         name,
-        ConfigOptions.of(configuration, Section.MASTER).javaOptions("master"),
+        settings.javaOptions("master"),
         arguments("master", configuration, address, home.data(name)),
-        MasterPorts.http(address));
+        MasterPorts.http(address),
+        new AdminClient(settings.credentials()));
   }
 
   static LaunchSpec chunkserver(DeploymentHome home, String name, String address)
       throws CommandFailure {
+    Settings settings = ConfigOptions.of(home.configuration(), Section.CHUNKSERVER);
     return new LaunchSpec(
         name,
-        ConfigOptions.of(home.configuration(), Section.CHUNKSERVER).javaOptions("chunkserver"),
+        settings.javaOptions("chunkserver"),
         arguments("chunkserver", home.configuration(), address, home.data(name)),
-        ChunkserverPorts.http(address));
+        ChunkserverPorts.http(address),
+        new AdminClient(settings.credentials()));
   }
 
   static LaunchSpec gateway(DeploymentHome home, String name, HostPort address)
       throws CommandFailure {
+    Settings settings = ConfigOptions.of(home.configuration(), Section.GATEWAY);
     return new LaunchSpec(
         name,
-        ConfigOptions.of(home.configuration(), Section.GATEWAY).javaOptions("gateway"),
+        settings.javaOptions("gateway"),
         List.of(
             "gateway",
             "--config",
             home.configuration().toString(),
             "-Doncefs.gateway.address=" + address),
-        GatewaySettings.httpOf(address).toString());
+        GatewaySettings.httpOf(address).toString(),
+        new AdminClient(settings.credentials()));
   }
 
   private static List<String> arguments(

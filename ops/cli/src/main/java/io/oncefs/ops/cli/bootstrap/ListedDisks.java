@@ -29,12 +29,13 @@ final class ListedDisks {
   private final DeploymentHome home;
   private final Quorum quorum;
   private final Consumer<String> messages;
-  private final AdminClient admin = new AdminClient();
+  private final AdminClient admin;
 
   ListedDisks(DeploymentHome home, Quorum quorum, Consumer<String> messages) {
     this.home = home;
     this.quorum = quorum;
     this.messages = messages;
+    this.admin = new AdminClient(ConfigOptions.credentialsOf(home.configuration()));
   }
 
   /** Returns whether the configuration lists disks beside the chunkserver's own directory. */

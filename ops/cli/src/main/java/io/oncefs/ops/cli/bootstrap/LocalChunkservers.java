@@ -125,7 +125,10 @@ final class LocalChunkservers {
       throws IOException, CommandFailure, InterruptedException {
     Set<String> listed = new HashSet<>();
     Set<String> needed = new HashSet<>();
-    for (JsonNode servers : new Masters(quorum.masterList()).fetch("/v1/servers").values()) {
+    for (JsonNode servers :
+        new Masters(quorum.masterList(), ConfigOptions.credentialsOf(home.configuration()))
+            .fetch("/v1/servers")
+            .values()) {
       for (JsonNode each : servers) {
         String address = each.path("address").asText();
         listed.add(address);

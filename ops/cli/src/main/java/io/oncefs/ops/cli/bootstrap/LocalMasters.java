@@ -8,6 +8,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
@@ -161,7 +162,8 @@ final class LocalMasters {
     if (stopped.isEmpty()) {
       return;
     }
-    KnownQuorums known = KnownQuorums.of(masters);
+    KnownQuorums known =
+        KnownQuorums.of(masters, ConfigOptions.credentialsOf(home.configuration()));
     for (String each : stopped) {
       identity(each).ifPresent(found -> known.add(data(each), found));
     }

@@ -12,6 +12,7 @@ import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ record MasterLocation(
           configuration + " does not exist",
           "name the cluster's file with --config");
     }
-    ConfigOptions.tryCredentialsOf(configuration);
+
     Quorum quorum = ClusterFile.read(configuration);
     String master = self == null ? address(data, quorum) : self;
     if (!quorum.masters().contains(master)) {
@@ -93,6 +94,10 @@ record MasterLocation(
   }
 
   /** Returns the deployment directory, which is the parent of the master's directory. */
+  Credentials credentials() {
+    return ConfigOptions.credentialsOf(configuration);
+  }
+
   DeploymentHome home() {
     Path parent = data.getParent();
     return new DeploymentHome(parent == null ? data : parent);

@@ -118,7 +118,8 @@ public final class MetadataCommand {
     long index;
     try {
       index =
-          new QuorumChanges(new Masters(location.quorum().masterList()), token)
+          new QuorumChanges(
+                  new Masters(location.quorum().masterList(), location.credentials()), token)
               .snapshot(location.master());
     } catch (CommandFailure failure) {
       if (!QuorumChanges.wasUnreachable(failure)) {
@@ -137,7 +138,7 @@ public final class MetadataCommand {
 
   private static boolean isOtherClusterAtAddress(MasterLocation location)
       throws InterruptedException {
-    try (MasterProbe probe = new MasterProbe()) {
+    try (MasterProbe probe = new MasterProbe(location.credentials())) {
       return probe
           .identify(location.master())
           .filter(identity -> !identity.cluster().equals(location.quorum().cluster()))
@@ -294,7 +295,8 @@ public final class MetadataCommand {
    */
   private static void requireNoOtherMaster(MasterLocation location)
       throws CommandFailure, InterruptedException {
-    Map<String, JsonNode> running = KnownQuorums.running(location.quorum().masters());
+    Map<String, JsonNode> running =
+        KnownQuorums.running(location.quorum().masters(), location.credentials());
     if (running.values().stream().anyMatch(each -> each.path("leaderReady").asBoolean())) {
       throw new CommandFailure(
           ExitCode.EXISTS,

@@ -82,7 +82,7 @@ final class NewQuorum {
   private Optional<ClusterId> cluster() throws IOException, InterruptedException, CommandFailure {
     Optional<ClusterId> recordedCluster = recordedCluster();
     if (recordedCluster.isEmpty() && !others.isEmpty()) {
-      recordedCluster = Rendezvous.chosen(request, others);
+      recordedCluster = Rendezvous.chosen(request, others, masters.credentials());
     }
     if (recordedCluster.isPresent()) {
       return recordedCluster;
@@ -98,7 +98,7 @@ final class NewQuorum {
   }
 
   private boolean isChosen() throws InterruptedException {
-    chosen = Rendezvous.chosen(request, others).orElse(null);
+    chosen = Rendezvous.chosen(request, others, masters.credentials()).orElse(null);
     if (chosen == null) {
       earlier = EarlierQuorum.running(others, masters).orElse(null);
     }

@@ -35,7 +35,7 @@ final class Rendezvous implements AutoCloseable {
   private final BootstrapRequest request;
   private final ClusterId cluster;
   private final List<AdminServer> servers = new ArrayList<>();
-  private final AdminClient admin = new AdminClient();
+  private final AdminClient admin;
   private final MasterProbe masters;
   private final Set<String> formatted = new HashSet<>();
   private @Nullable String conflict;
@@ -45,6 +45,7 @@ final class Rendezvous implements AutoCloseable {
     this.request = request;
     this.cluster = cluster;
     this.masters = masters;
+    this.admin = new AdminClient(masters.credentials());
   }
 
   /** Starts to announce that the directories of these masters are formatted. */
@@ -56,8 +57,7 @@ final class Rendezvous implements AutoCloseable {
     Map<String, Page> pages = Map.of(PATH, query -> HttpResponse.text(200, text));
     Authenticator authenticator =
         new Authenticator(
-            Credentials.forServer(
-                Credentials.processDefault().settings(), CallContext.Role.MASTER));
+            Credentials.forServer(masters.credentials().settings(), CallContext.Role.MASTER));
     for (String each : localMasters) {
       int port = Quorum.port(MasterPorts.http(each));
       rendezvous.servers.add(
@@ -73,9 +73,10 @@ final class Rendezvous implements AutoCloseable {
   }
 
   /** Returns the cluster id for which another host has formatted its directories, if any. */
-  static Optional<ClusterId> chosen(BootstrapRequest request, List<String> others)
+  static Optional<ClusterId> chosen(
+      BootstrapRequest request, List<String> others, Credentials credentials)
       throws InterruptedException {
-    AdminClient admin = new AdminClient();
+    AdminClient admin = new AdminClient(credentials);
     for (String each : others) {
       Optional<ClusterId> found = cluster(admin, request, each);
       if (found.isPresent()) {

@@ -32,11 +32,13 @@ final class Replacement {
   private final MasterLocation location;
   private final QuorumChanges changes;
   private final OutputOptions options;
-  private final AdminClient admin = new AdminClient();
+  private final AdminClient admin;
 
   Replacement(MasterLocation location, String adminToken, OutputOptions options) {
     this.location = location;
-    this.changes = new QuorumChanges(new Masters(location.quorum().masterList()), adminToken);
+    Masters masters = new Masters(location.quorum().masterList(), location.credentials());
+    this.admin = masters.client();
+    this.changes = new QuorumChanges(masters, adminToken);
     this.options = options;
   }
 
@@ -81,7 +83,7 @@ final class Replacement {
   private CommandFailure unreachable() {
     return new CommandFailure(
         ExitCode.UNAVAILABLE,
-        "the new master does not answer on " + AdminClient.url(MasterPorts.http(location.master())),
+        "the new master does not answer on " + admin.url(MasterPorts.http(location.master())),
         "tail " + ShellQuote.of(location.log()));
   }
 

@@ -15,7 +15,6 @@ import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.Readiness;
 import io.oncefs.ops.config.Quorum;
-import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,7 +69,8 @@ public final class RollingRestartCommand implements Callable<Integer> {
     Daemons daemons = new Daemons(home);
     LocalChunkservers chunkservers = new LocalChunkservers(home, quorum, null, options);
     List<String> wanted = selected.isEmpty() ? localServers(home, quorum) : selected;
-    Masters masters = new Masters(quorum.masterList());
+    Masters masters =
+        new Masters(quorum.masterList(), ConfigOptions.credentialsOf(home.configuration()));
     List<String> down = notRunning(wanted, daemons);
     if (selected.isEmpty() && !down.isEmpty() && down.size() < wanted.size()) {
       Set<String> decommissioned = chunkservers.decommissioned();
@@ -216,10 +216,12 @@ public final class RollingRestartCommand implements Callable<Integer> {
     daemons.stop(List.of(launch.name()), steps);
     steps.throwIfAnyFailed();
     daemons.start(launch);
-    AdminClient admin = new AdminClient();
+
     try {
       Await.until(
-          launch.name() + " to be ready", READY_TIMEOUT, () -> Readiness.of(admin, launch.http()));
+          launch.name() + " to be ready",
+          READY_TIMEOUT,
+          () -> Readiness.of(launch.admin(), launch.http()));
     } catch (Await.TimedOut timeout) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,

@@ -57,10 +57,10 @@ public final class ConfigOptions {
             file == null ? defaultFile(System.getenv()) : file, all, System.getenv());
     settings.check(used, this::warn);
     if (used == Section.CLIENT || used == Section.SHARED) {
-      settings.useCredentials();
+      var unused = settings.credentials();
     } else if (used == Section.ALL) {
       try {
-        settings.useCredentials();
+        var unused = settings.credentials();
       } catch (CommandFailure unusable) {
         warn(String.valueOf(unusable.getMessage()));
       }
@@ -80,16 +80,16 @@ public final class ConfigOptions {
   public static Settings of(Path file, Section used) throws CommandFailure {
     Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
     settings.check(used, warning -> {});
-    settings.useCredentials();
+    var unused = settings.credentials();
     return settings;
   }
 
-  /** Uses the credentials that a file names, for a command that must also work without them. */
-  public static void tryCredentialsOf(Path file) {
+  /** Returns the credentials that a file names, for a command that must also work without them. */
+  public static Credentials credentialsOf(Path file) {
     try {
-      SettingsLoader.load(file, Map.of(), System.getenv()).useCredentials();
+      return SettingsLoader.load(file, Map.of(), System.getenv()).credentials();
     } catch (CommandFailure unusable) {
-      Credentials.setProcessDefault(Credentials.PLAINTEXT);
+      return Credentials.PLAINTEXT;
     }
   }
 
@@ -98,7 +98,7 @@ public final class ConfigOptions {
       throws CommandFailure {
     Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
     settings.check(used, warning -> warnings.accept("warning: " + warning));
-    settings.useCredentials();
+    var unused = settings.credentials();
   }
 
   private static @Nullable Path defaultFile(Map<String, String> environment) {

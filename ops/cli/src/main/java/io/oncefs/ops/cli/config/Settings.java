@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The effective configuration. */
 public final class Settings {
@@ -41,6 +42,7 @@ public final class Settings {
   private final Config config;
   private final List<Finding> findings;
   private final boolean mastersOverruleCluster;
+  private @Nullable Credentials credentials;
 
   /**
    * Wraps the merged configuration.
@@ -135,10 +137,13 @@ public final class Settings {
     return text("oncefs." + kind + ".java-options");
   }
 
-  /** Makes the configured certificate or token the identity of this process's clients. */
-  void useCredentials() throws CommandFailure {
+  /** Returns the configured certificate or token of clients. */
+  public Credentials credentials() throws CommandFailure {
     try {
-      Credentials.setProcessDefault(Credentials.forClient(read(() -> TlsSettings.of(config))));
+      if (credentials == null) {
+        credentials = Credentials.forClient(tls());
+      }
+      return credentials;
     } catch (IOException unusable) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -146,6 +151,10 @@ public final class Settings {
           "oncefs config explain " + TlsSettings.DIRECTORY,
           unusable);
     }
+  }
+
+  private TlsSettings tls() throws CommandFailure {
+    return read(() -> TlsSettings.of(config));
   }
 
   public MasterConfig master() throws CommandFailure {
@@ -199,8 +208,7 @@ public final class Settings {
   }
 
   /**
-   * Connects a client, which the caller closes. The client library reads its settings from system
-   * properties, so they are set for the duration of this call.
+   * Connects a client, which the caller closes.
    *
    * @param stalled receives the reason for a long wait; must not block
    */
@@ -213,18 +221,19 @@ public final class Settings {
             stalled.accept(problem);
           }
         };
-    Map<String, String> changed = changedForClients();
-    changed.forEach(System::setProperty);
-    ConfigFactory.invalidateCaches();
-    try {
-      return read(() -> OnceFs.builder(masters).events(events).connect());
-    } finally {
-      changed.keySet().forEach(System::clearProperty);
-      ConfigFactory.invalidateCaches();
-    }
+    Map<String, String> settings = forClients();
+    return read(() -> OnceFs.builder(masters, settings).events(events).connect());
   }
 
-  private Map<String, String> changedForClients() {
+  /** Returns the settings of a client, with its certificates and token. */
+  public Map<String, String> forClients() throws CommandFailure {
+    Map<String, String> settings = changedForClients();
+    settings.putAll(tls().toMap());
+    return settings;
+  }
+
+  /** Returns the keys below {@code oncefs.client} that differ from their defaults. */
+  public Map<String, String> changedForClients() {
     Config reference = ConfigFactory.defaultReference();
     Map<String, String> changed = new HashMap<>();
     Validated.leaves(config)

@@ -63,8 +63,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
     ProcessShares.divide(settings.daemon(), disks.size());
     List<String> masters = disks.get(0).node().masters();
     if (formatEmpty) {
-      Credentials.setProcessDefault(Credentials.forClient(settings.daemon().tls()));
-      formatEmpty(disks, masters);
+      formatEmpty(disks, masters, Credentials.forClient(settings.daemon().tls()));
     }
     AdminGuard guard =
         new AdminGuard(
@@ -104,13 +103,13 @@ public final class ChunkserverCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void formatEmpty(List<ChunkConfig> disks, List<String> masters)
+  private void formatEmpty(List<ChunkConfig> disks, List<String> masters, Credentials credentials)
       throws InterruptedException, CommandFailure {
     // Beside a disk with data, an empty directory may be the mount point of a missing disk.
     if (disks.stream().anyMatch(each -> holdsData(each.directory()))) {
       return;
     }
-    ClusterId cluster = clusterOf(masters);
+    ClusterId cluster = clusterOf(masters, credentials);
     for (ChunkConfig each : disks) {
       try {
         ChunkStores.format(each.directory(), cluster);
@@ -130,10 +129,11 @@ public final class ChunkserverCommand implements Callable<Integer> {
     }
   }
 
-  private ClusterId clusterOf(List<String> masters) throws InterruptedException, CommandFailure {
+  private ClusterId clusterOf(List<String> masters, Credentials credentials)
+      throws InterruptedException, CommandFailure {
     options.say("asking the masters for the cluster id");
     List<ClusterId> found = new ArrayList<>();
-    try (MasterProbe probe = new MasterProbe()) {
+    try (MasterProbe probe = new MasterProbe(credentials)) {
       Await.until(
           "a leader among " + String.join(", ", masters),
           Duration.ofMinutes(5),

@@ -17,7 +17,6 @@ import io.oncefs.ops.cli.doctor.ServerChecks.Server;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
-import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.ServerVersion;
@@ -88,8 +87,7 @@ public final class DoctorCommand implements Callable<Integer> {
     TlsSettings tls = settings.daemon().tls();
     results.addAll(CertificateChecks.of(tls, clock));
     try {
-      Credentials.setProcessDefault(Credentials.forClient(tls));
-      results.addAll(cluster(new Masters(settings.masters())));
+      results.addAll(cluster(new Masters(settings.masters(), Credentials.forClient(tls))));
     } catch (IOException unusable) {
       results.add(
           CheckResult.fail(
@@ -154,7 +152,7 @@ public final class DoctorCommand implements Callable<Integer> {
     List<CheckResult> results = new ArrayList<>();
     List<Server> chunkservers = chunkservers(quorum, results);
     servers.addAll(chunkservers);
-    ServerChecks checks = new ServerChecks(new AdminClient(), clock);
+    ServerChecks checks = new ServerChecks(quorum.client(), clock);
     List<Callable<Report>> tasks = new ArrayList<>();
     servers.forEach(each -> tasks.add(() -> checks.of(each, remote)));
     ExecutorService threads = Threads.bounded("doctor", THREADS, tasks.size());

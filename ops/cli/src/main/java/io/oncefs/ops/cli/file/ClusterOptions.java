@@ -59,6 +59,11 @@ public final class ClusterOptions implements MastersOrigin {
     return checkedSettings(Section.SHARED).masters();
   }
 
+  /** Returns the certificate or token that the command presents. */
+  public Credentials credentials() throws CommandFailure {
+    return settings(Section.SHARED).credentials();
+  }
+
   /** Returns the token that authorizes changes over the admin HTTP port; empty if none is set. */
   public String adminToken() throws CommandFailure {
     return settings(Section.SHARED).adminToken();
@@ -96,14 +101,14 @@ public final class ClusterOptions implements MastersOrigin {
     Settings settings = settings(used);
     Optional<ClusterId> expected = settings.expectedCluster();
     if (expected.isPresent()) {
-      requireCluster(expected.get(), MasterList.parse(settings.masters()));
+      requireCluster(expected.get(), settings);
     }
     return settings;
   }
 
-  private static void requireCluster(ClusterId expected, List<String> addresses)
-      throws CommandFailure {
-    try (MasterProbe probe = new MasterProbe()) {
+  private static void requireCluster(ClusterId expected, Settings settings) throws CommandFailure {
+    List<String> addresses = MasterList.parse(settings.masters());
+    try (MasterProbe probe = new MasterProbe(settings.credentials())) {
       for (Map.Entry<String, ClusterId> each : probe.clusters(addresses).entrySet()) {
         if (!each.getValue().equals(expected)) {
           throw new CommandFailure(
@@ -173,7 +178,7 @@ public final class ClusterOptions implements MastersOrigin {
 
   /** Returns an inspector for administrative requests to the masters, which the caller closes. */
   public ChunkInspector inspector() throws CommandFailure {
-    return ChunkInspector.connect(MasterList.parse(masters()), this::reportStall);
+    return ChunkInspector.connect(MasterList.parse(masters()), credentials(), this::reportStall);
   }
 
   /**
@@ -181,14 +186,14 @@ public final class ClusterOptions implements MastersOrigin {
    */
   public ChunkInspector replicaInspector() throws CommandFailure {
     String addresses = masters();
-    Credentials credentials = Credentials.processDefault();
+    Credentials credentials = credentials();
     if (credentials.requiresTls() && !credentials.hasRole(CallContext.Role.ADMIN)) {
       throw new CommandFailure(
           ExitCode.DENIED,
           "inspecting replicas needs an administrator's certificate; a bearer token is not enough",
           "oncefs whoami");
     }
-    return ChunkInspector.connect(MasterList.parse(addresses), this::reportStall);
+    return ChunkInspector.connect(MasterList.parse(addresses), credentials, this::reportStall);
   }
 
   /** Prints on a separate thread, so that a suspended terminal does not block the client. */
@@ -205,13 +210,10 @@ public final class ClusterOptions implements MastersOrigin {
     }
   }
 
-  /**
-   * Makes a command that runs as a daemon log like a server, and applies the client settings to
-   * every cluster that it connects to.
-   */
-  public void startDaemon() throws CommandFailure {
+  /** Makes a command that runs as a daemon log like a server, and returns its configuration. */
+  public Settings startDaemon() throws CommandFailure {
     Settings settings = settings(Section.CLIENT);
     settings.startLogging();
-    settings.useClientSettings();
+    return settings;
   }
 }

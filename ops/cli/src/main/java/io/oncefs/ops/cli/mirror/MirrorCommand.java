@@ -4,7 +4,6 @@ import io.oncefs.client.Mirror;
 import io.oncefs.client.MirrorInfo;
 import io.oncefs.client.MirrorOptions;
 import io.oncefs.client.OnceFs;
-import io.oncefs.client.OnceFsBuilder;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Retention;
 import io.oncefs.client.RetentionInfo;
@@ -15,6 +14,7 @@ import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.Quantities;
+import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -84,9 +84,9 @@ public final class MirrorCommand {
                       + " empty.")
           String target)
       throws CommandFailure, OnceFsException {
-    cluster.startDaemon();
+    Settings settings = cluster.startDaemon();
     try (OnceFs targetFs = cluster.connect();
-        OnceFs sourceFs = connect(from, fromTls);
+        OnceFs sourceFs = connect(from, fromTls, settings);
         Mirror mirror =
             targetFs.mirrorFrom(
                 sourceFs,
@@ -99,10 +99,12 @@ public final class MirrorCommand {
     return 0;
   }
 
-  private static OnceFs connect(String masters, @Nullable Path tls) throws CommandFailure {
+  private static OnceFs connect(String masters, @Nullable Path tls, Settings settings)
+      throws CommandFailure {
     try {
-      OnceFsBuilder builder = OnceFs.builder(masters);
-      return (tls == null ? builder : builder.tls(tls)).connect();
+      return tls == null
+          ? OnceFs.builder(masters, settings.forClients()).connect()
+          : OnceFs.builder(masters, settings.changedForClients()).tls(tls).connect();
     } catch (IllegalArgumentException invalid) {
       throw new CommandFailure(ExitCode.USAGE, "source: " + invalid.getMessage(), null, invalid);
     }

@@ -24,6 +24,7 @@ import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -137,7 +138,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     if (secure) {
       DeploymentTls.create(home, NAME, List.of());
     }
-    DeploymentTls.useAsDefault(home);
+    Credentials credentials = DeploymentTls.administrator(home);
     Path log = home.log(NAME);
     DaemonLogging.toFile(log);
     options.say(
@@ -147,16 +148,18 @@ public final class QuickstartCommand implements Callable<Integer> {
     CountDownLatch cleanedUp = new CountDownLatch(1);
     long start = clock.nanos();
     try (LocalCluster cluster = LocalCluster.start(home, servers, Map.of());
-        OnceFs fs = OnceFs.connect(cluster.masters());
+        OnceFs fs = cluster.connect();
         QuickstartGateway gateway =
             QuickstartGateway.start(
-                cluster.masters(), port == null ? null : port + GATEWAY_OFFSET)) {
+                cluster.masters(),
+                credentials.settings(),
+                port == null ? null : port + GATEWAY_OFFSET)) {
       options.say(String.format(Locale.ROOT, "up after %.1f s", (clock.nanos() - start) / 1e9));
       deleteEarlierFiles(fs);
       QuickstartChecks checks = new Demonstration(cluster, fs, clock, options).run();
       options.say("");
       options.output().print(checks.grid());
-      endpoints(cluster, gateway, home, log);
+      endpoints(cluster, gateway, home, log, credentials);
       if (!exit) {
         if (gateway != null) {
           gateway.commands(fs).forEach(each -> options.say("  " + each));
@@ -203,16 +206,23 @@ public final class QuickstartCommand implements Callable<Integer> {
   }
 
   private void endpoints(
-      LocalCluster cluster, @Nullable QuickstartGateway gateway, DeploymentHome home, Path log) {
+      LocalCluster cluster,
+      @Nullable QuickstartGateway gateway,
+      DeploymentHome home,
+      Path log,
+      Credentials credentials) {
     Grid grid = Grid.of("server", "grpc", "http", "data");
     cluster
         .endpoints()
         .forEach(
             each ->
                 grid.row(
-                    each.name(), each.grpc(), AdminClient.url(each.http()) + "/", each.data()));
+                    each.name(),
+                    each.grpc(),
+                    AdminClient.url(each.http(), credentials) + "/",
+                    each.data()));
     if (gateway != null) {
-      gateway.describe(grid);
+      gateway.describe(grid, credentials);
     }
     options.say("");
     options.output().print(grid);
@@ -230,6 +240,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     options.say("  oncefs ls " + Demonstration.DIRECTORY);
     options.say("  date | oncefs append /mine.log --writer me --sequence 1");
     options.say("  oncefs cat /mine.log");
-    options.say("  " + DeploymentTls.curl(cluster.endpoints().get(0).http(), "/raft/status"));
+    options.say(
+        "  " + DeploymentTls.curl(cluster.endpoints().get(0).http(), "/raft/status", credentials));
   }
 }

@@ -35,13 +35,13 @@ final class QuickstartGateway implements AutoCloseable {
    * Starts it at a port, or on free ones. Returns null if the gateway's jar is not on the class
    * path.
    */
-  static @Nullable QuickstartGateway start(String masters, @Nullable Integer port)
+  static @Nullable QuickstartGateway start(String masters, TlsSettings tls, @Nullable Integer port)
       throws IOException {
     Gateway.Provider provider = Gateway.provider().orElse(null);
     if (provider == null) {
       return null;
     }
-    TlsSettings tls = Credentials.processDefault().settings();
+
     GatewaySettings settings =
         GatewaySettings.onLoopback(
             masters, tls, port != null ? port : new Ports().freeRange(GatewaySettings.PORTS));
@@ -49,8 +49,12 @@ final class QuickstartGateway implements AutoCloseable {
         provider.start(settings, "the defaults\n", new AdminGuard("", caller -> false)), tls);
   }
 
-  void describe(Grid servers) {
-    servers.row("gateway", gateway.address(), AdminClient.url(gateway.httpAddress()) + "/", null);
+  void describe(Grid servers, Credentials credentials) {
+    servers.row(
+        "gateway",
+        gateway.address(),
+        AdminClient.url(gateway.httpAddress(), credentials) + "/",
+        null);
   }
 
   /**

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.ops.cli.FakeAdminHttp;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
@@ -38,7 +39,8 @@ class QuorumChangesTest {
   }
 
   private void replace() throws Exception {
-    new QuorumChanges(new Masters(leader.address()), "").change("m2", "m3", "127.0.0.1:1");
+    new QuorumChanges(new Masters(leader.address(), Credentials.PLAINTEXT), "")
+        .change("m2", "m3", "127.0.0.1:1");
   }
 
   @Test

@@ -6,13 +6,15 @@ import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
+import io.oncefs.wire.security.Credentials;
 import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
 
 /** A fake of a master on another host, which only reports its identity. */
 final class FakeRemoteMaster implements AutoCloseable {
-  private final Network network = Network.open(new RealHost(new HaltOnFault()));
+  private final Network network =
+      Network.open(new RealHost(new HaltOnFault()), Credentials.PLAINTEXT);
   private final String address;
   private final GrpcServer server;
 

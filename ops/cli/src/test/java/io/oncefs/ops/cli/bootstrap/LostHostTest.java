@@ -12,6 +12,7 @@ import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ class LostHostTest {
 
   @Test
   void recoversTheClusterIdFromARunningMaster() throws Exception {
-    try (MasterProbe masters = new MasterProbe();
+    try (MasterProbe masters = new MasterProbe(Credentials.PLAINTEXT);
         FakeRemoteMaster running = new FakeRemoteMaster(other, RUNNING)) {
       BootstrapRequest request = new BootstrapRequest("logs", List.of(lost, running.address()));
       assertSuggestsReplacement(
@@ -77,7 +78,7 @@ class LostHostTest {
   private void assertDetectsTheRunningQuorum(List<String> addresses) throws Exception {
     BootstrapRequest request = new BootstrapRequest("logs", addresses);
     LocalMasters local = local();
-    try (MasterProbe masters = new MasterProbe()) {
+    try (MasterProbe masters = new MasterProbe(Credentials.PLAINTEXT)) {
       assertEquals(Optional.empty(), EarlierQuorum.find(home(), request, masters));
       try (FakeRemoteMaster running = new FakeRemoteMaster(other, RUNNING)) {
         List<String> others = List.of(running.address());

@@ -41,10 +41,12 @@ class RendezvousTest {
 
   @Test
   void hostsAgreeOnTheFirstHostsClusterId() throws Exception {
-    try (MasterProbe masters = new MasterProbe();
+    try (MasterProbe masters = new MasterProbe(Credentials.PLAINTEXT);
         Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters)) {
       assertEquals(List.of(two), first.missing(List.of(two)));
-      assertEquals(Optional.of(CHOSEN), Rendezvous.chosen(request, List.of(two, one)));
+      assertEquals(
+          Optional.of(CHOSEN),
+          Rendezvous.chosen(request, List.of(two, one), masters.credentials()));
       try (Rendezvous second = Rendezvous.open(request, CHOSEN, List.of(two), masters)) {
         assertEquals(List.of(), first.missing(List.of(two)));
         assertEquals(List.of(), second.missing(List.of(one)));
@@ -59,31 +61,29 @@ class RendezvousTest {
     pki.init("logs");
     DeploymentHome home = new DeploymentHome(directory.resolve("home"));
     DeploymentTls.link(home, pki.issueHost(List.of("127.0.0.1"), PkiDirectory.LIFETIME));
-    DeploymentTls.useAsDefault(home);
-    try (MasterProbe masters = new MasterProbe();
+    try (MasterProbe masters = new MasterProbe(DeploymentTls.administrator(home));
         Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters)) {
-      assertEquals(Optional.of(CHOSEN), Rendezvous.chosen(request, List.of(one)));
+      assertEquals(
+          Optional.of(CHOSEN), Rendezvous.chosen(request, List.of(one), masters.credentials()));
       assertEquals(List.of(two), first.missing(List.of(two)));
-      Credentials.setProcessDefault(Credentials.PLAINTEXT);
-      assertEquals(Optional.empty(), Rendezvous.chosen(request, List.of(one)));
-    } finally {
-      Credentials.setProcessDefault(Credentials.PLAINTEXT);
+      assertEquals(
+          Optional.empty(), Rendezvous.chosen(request, List.of(one), Credentials.PLAINTEXT));
     }
   }
 
   @Test
   void ignoresAHostWithOtherArguments() throws Exception {
-    try (MasterProbe masters = new MasterProbe();
+    try (MasterProbe masters = new MasterProbe(Credentials.PLAINTEXT);
         Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters)) {
       BootstrapRequest other = new BootstrapRequest("events", request.masters());
-      assertEquals(Optional.empty(), Rendezvous.chosen(other, List.of(one)));
+      assertEquals(Optional.empty(), Rendezvous.chosen(other, List.of(one), masters.credentials()));
       assertFalse(first.hasConflict());
     }
   }
 
   @Test
   void detectsDirectoriesOfDifferentClusters() throws Exception {
-    try (MasterProbe masters = new MasterProbe();
+    try (MasterProbe masters = new MasterProbe(Credentials.PLAINTEXT);
         Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters);
         Rendezvous second = Rendezvous.open(request, OTHER, List.of(two), masters)) {
       assertEquals(List.of(one), second.missing(List.of(one)));

@@ -9,6 +9,7 @@ import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.admin.QuorumChanges;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,8 @@ class TransferLeadershipTest {
   }
 
   private void transfer() throws Exception {
-    QuorumChanges changes = new QuorumChanges(new Masters(leader.address()), "new");
+    QuorumChanges changes =
+        new QuorumChanges(new Masters(leader.address(), Credentials.PLAINTEXT), "new");
     RollingRestartCommand.transferLeadership(changes, leader.address(), messages::add);
   }
 

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,11 +107,6 @@ class DoctorTest {
     assertEquals(CheckResult.Status.OK, DirectoryChecks.privacy(directory).status());
   }
 
-  @AfterEach
-  void forgetTheIdentity() {
-    Credentials.setProcessDefault(Credentials.PLAINTEXT);
-  }
-
   @Test
   void expiringExposedAndMissingKeysAreFindings() throws IOException {
     PkiDirectory pki = new PkiDirectory(directory);
@@ -155,7 +149,8 @@ class DoctorTest {
     try (AdminServer server = AdminServer.start("127.0.0.1", new Ports().freeRange(2), pages)) {
       String http = "127.0.0.1:" + server.port();
       List<String> found =
-          new ServerChecks(new AdminClient(), new RealHost(new HaltOnFault()).clock())
+          new ServerChecks(
+                  new AdminClient(Credentials.PLAINTEXT), new RealHost(new HaltOnFault()).clock())
               .of(new ServerChecks.Server(http, List.of(http)), false).results().stream()
                   .map(each -> each.status() + " " + each.check())
                   .toList();

@@ -12,6 +12,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorStatus;
 import io.oncefs.protocol.ServerInfo;
+import io.oncefs.wire.security.Credentials;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -67,6 +68,6 @@ public interface MasterView extends NodeView {
 
   /** Returns a client for other servers' admin ports that has this master's identity. */
   default AdminClient adminClient() {
-    return new AdminClient();
+    return new AdminClient(Credentials.PLAINTEXT);
   }
 }

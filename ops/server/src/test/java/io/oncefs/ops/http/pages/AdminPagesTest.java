@@ -19,6 +19,7 @@ import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.view.NodeView;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.runtime.real.Threads;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -185,7 +186,9 @@ class AdminPagesTest {
               () ->
                   json("/raft/status?scope=cluster").path("silent").size() == 2
                       && disconnects.get() > 0);
-      assertThrows(HttpTimeoutException.class, () -> new AdminClient().get(address, "/livez"));
+      assertThrows(
+          HttpTimeoutException.class,
+          () -> new AdminClient(Credentials.PLAINTEXT).get(address, "/livez"));
     }
   }
 

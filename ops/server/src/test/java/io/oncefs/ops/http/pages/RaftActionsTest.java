@@ -7,6 +7,7 @@ import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.AdminClient.Reply;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminServer;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,7 +23,7 @@ class RaftActionsTest {
   private static final String TOKEN = "sesame";
 
   private final SampleMaster master = new SampleMaster();
-  private final AdminClient client = new AdminClient();
+  private final AdminClient client = new AdminClient(Credentials.PLAINTEXT);
   private AdminServer server;
 
   @BeforeEach

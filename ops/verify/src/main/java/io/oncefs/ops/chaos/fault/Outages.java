@@ -62,7 +62,7 @@ final class Outages {
     ServerProcess follower = context.followers().get(0);
     ServerProcess primary = context.primary();
     long returned = disconnect(context, List.of(follower, primary), ABSENCE);
-    AdminClient admin = new AdminClient();
+    AdminClient admin = context.cluster().admin();
     long missed = appliedIndex(context, admin, context.leader());
     awaitWithin(
         context,
@@ -70,7 +70,7 @@ final class Outages {
         returned,
         USED_WITHIN,
         () -> appliedIndex(context, admin, follower) >= missed);
-    try (OnceFs fs = OnceFs.builder(context.cluster().masters()).connect()) {
+    try (OnceFs fs = context.cluster().connect()) {
       awaitWithin(
           context,
           primary.name() + " to store an append",
@@ -105,7 +105,7 @@ final class Outages {
     try {
       context.hold(DRAIN);
       long returned = disconnect(context, majority, WITHOUT_QUORUM);
-      AdminClient admin = new AdminClient();
+      AdminClient admin = context.cluster().admin();
       awaitWithin(context, "a leader", returned, ELECTED_WITHIN, () -> hasLeader(context, admin));
     } finally {
       context.suspendClients(false);

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Runs all clients of a chaos run, each on its own thread. */
 public final class Load {
@@ -41,7 +42,7 @@ public final class Load {
    * @param interval the time between two appends of one writer
    */
   public Load(
-      String masters,
+      Supplier<OnceFs> connect,
       Clock clock,
       History history,
       LongestWaits waits,
@@ -49,7 +50,7 @@ public final class Load {
       Duration interval)
       throws IOException {
     this.clock = clock;
-    this.context = new LoadContext(masters, clock, history, waits);
+    this.context = new LoadContext(connect, clock, history, waits);
     this.files = List.copyOf(files);
     try (OnceFs fs = context.connect()) {
       for (String each : files) {

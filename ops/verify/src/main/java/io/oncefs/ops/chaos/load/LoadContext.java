@@ -10,25 +10,26 @@ import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** What all clients of the load share: the cluster, the clock and the history. */
 final class LoadContext {
-  private final String masters;
+  private final Supplier<OnceFs> clients;
   private final Clock clock;
   private final History history;
   private final LongestWaits waits;
   private volatile boolean stopping;
   private volatile boolean suspended;
 
-  LoadContext(String masters, Clock clock, History history, LongestWaits waits) {
-    this.masters = masters;
+  LoadContext(Supplier<OnceFs> clients, Clock clock, History history, LongestWaits waits) {
+    this.clients = clients;
     this.clock = clock;
     this.history = history;
     this.waits = waits;
   }
 
   OnceFs connect() {
-    return OnceFs.connect(masters);
+    return clients.get();
   }
 
   long now() {

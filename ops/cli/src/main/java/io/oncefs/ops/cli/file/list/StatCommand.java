@@ -14,7 +14,6 @@ import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
-import io.oncefs.wire.security.Credentials;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +61,7 @@ public final class StatCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void print(OnceFs fs, FileInfo info) throws OnceFsException {
+  private void print(OnceFs fs, FileInfo info) throws OnceFsException, CommandFailure {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("path", info.path());
     fields.put("type", info.directory() ? "dir" : "file");
@@ -89,7 +88,7 @@ public final class StatCommand implements Callable<Integer> {
       }
     }
     fields.put("inSnapshot", info.inSnapshot());
-    if (Credentials.processDefault().connectsWithTls()) {
+    if (cluster.credentials().connectsWithTls()) {
       FilePermissions permissions = fs.permissions(info.path());
       fields.put("owner", permissions.owner().isEmpty() ? null : permissions.owner());
       fields.put("group", permissions.group().isEmpty() ? null : permissions.group());

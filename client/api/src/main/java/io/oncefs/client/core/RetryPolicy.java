@@ -1,5 +1,6 @@
 package io.oncefs.client.core;
 
+import io.oncefs.common.Backoff;
 import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import org.jspecify.annotations.Nullable;

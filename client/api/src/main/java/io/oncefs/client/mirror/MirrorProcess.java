@@ -1,11 +1,11 @@
 package io.oncefs.client.mirror;
 
-import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.FeedReader;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.AttemptTimeout;
+import io.oncefs.common.Backoff;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MirrorStep;
 import io.oncefs.runtime.EventLoop;

@@ -2,7 +2,7 @@ package io.oncefs.ops.explore;
 
 import io.oncefs.chunk.core.context.CoreSettings;
 import io.oncefs.chunk.store.Change;
-import io.oncefs.client.core.Backoff;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;

@@ -1,10 +1,10 @@
 package io.oncefs.client.session.context;
 
-import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
 import io.oncefs.client.core.RetryCause;
 import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;

@@ -1,10 +1,10 @@
 package io.oncefs.client.session.master;
 
-import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.StallReporter;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.Checks;
 import io.oncefs.common.Id128;
 import io.oncefs.protocol.MasterReply;

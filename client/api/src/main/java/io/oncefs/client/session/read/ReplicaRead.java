@@ -1,11 +1,11 @@
 package io.oncefs.client.session.read;
 
-import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.read.ChunkLocationCache.CachedChunk;
 import io.oncefs.common.AttemptTimeout;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ChunkReply;

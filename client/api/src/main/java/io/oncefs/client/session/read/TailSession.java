@@ -1,11 +1,11 @@
 package io.oncefs.client.session.read;
 
-import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
 import io.oncefs.client.core.RetryCause;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.LastTailSealer;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;

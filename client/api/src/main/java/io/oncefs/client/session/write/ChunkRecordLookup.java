@@ -1,12 +1,12 @@
 package io.oncefs.client.session.write;
 
-import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.OpenChunkCall;
 import io.oncefs.client.session.context.OpenChunkResult;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;

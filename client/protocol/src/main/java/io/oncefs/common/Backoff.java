@@ -1,4 +1,4 @@
-package io.oncefs.client.core;
+package io.oncefs.common;
 
 import java.util.SplittableRandom;
 

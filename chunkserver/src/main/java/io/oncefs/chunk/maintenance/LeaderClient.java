@@ -1,6 +1,7 @@
 package io.oncefs.chunk.maintenance;
 
 import io.oncefs.common.AttemptTimeout;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -167,7 +168,7 @@ public final class LeaderClient {
 
     private void retry() {
       long pause = pauseNanos;
-      pauseNanos = Math.min(PAUSE_MAX_NANOS, pauseNanos * 2);
+      pauseNanos = Backoff.after(pause, PAUSE_MIN_NANOS, PAUSE_MAX_NANOS);
       loop.after(pause, this::ask);
     }
 

@@ -21,10 +21,24 @@ public final class Backoff {
     this.random = new SplittableRandom(seed);
   }
 
+  /** Returns the first pause after some doublings, without jitter and at most the cap. */
+  public static long doubled(long firstNanos, int doublings, long capNanos) {
+    return doublings >= Long.numberOfLeadingZeros(firstNanos)
+        ? capNanos
+        : Math.min(capNanos, firstNanos << doublings);
+  }
+
+  /** Returns the pause that follows another, without jitter. The first one follows 0. */
+  public static long after(long previousNanos, long firstNanos, long capNanos) {
+    return Math.max(
+        Math.min(firstNanos, capNanos),
+        previousNanos == 0 ? 0 : doubled(previousNanos, 1, capNanos));
+  }
+
   /** Counts a failure, and returns how long to wait. */
   public long nextNanos() {
-    long nominal = Math.min(capNanos, firstNanos << Math.min(failures, 20));
-    failures++;
+    long nominal = doubled(firstNanos, failures, capNanos);
+    failures = Math.min(failures + 1, Long.SIZE);
     return nominal / 2 + random.nextLong(nominal / 2 + 1);
   }
 

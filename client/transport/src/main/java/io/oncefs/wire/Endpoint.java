@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.HostPort;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.rpc.CallFailure;
@@ -126,7 +127,7 @@ public final class Endpoint {
   private long nextBackoffNanos(@Nullable Throwable cause) {
     return cause instanceof UnknownHostException
         ? UNKNOWN_NAME_NANOS
-        : Math.min(BACKOFF_NANOS_MAX, Math.max(BACKOFF_NANOS_MIN, 2 * backoffNanos));
+        : Backoff.after(backoffNanos, BACKOFF_NANOS_MIN, BACKOFF_NANOS_MAX);
   }
 
   /** Closes the connection, and refuses further ones. */

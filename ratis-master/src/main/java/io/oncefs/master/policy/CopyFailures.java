@@ -20,35 +20,35 @@ import java.util.Set;
  */
 public final class CopyFailures {
   private static final long FIRST_NANOS = 10_000_000_000L;
-  private static final int DOUBLINGS_MAX = 6;
+  private static final long LONGEST_NANOS = 64 * FIRST_NANOS;
   private static final int COPIES_MAX = 10_000;
   private static final int STREAK_LENGTH = 2;
 
-  private final Map<Copy, Backoff> copies = new LinkedHashMap<>();
+  private final Map<Copy, Pause> copies = new LinkedHashMap<>();
   private final Map<StoreId, Streak> streaks = new HashMap<>();
 
   private record Copy(StoreId store, ChunkId chunk) {}
 
-  private record Backoff(long untilNanos, int doublings) {
-    static final Backoff NONE = new Backoff(0, -1);
+  private record Pause(long untilNanos, long nanos) {
+    static final Pause NONE = new Pause(0, 0);
 
     boolean isOver(long nowNanos) {
-      return doublings < 0 || nowNanos - untilNanos >= 0;
+      return nanos == 0 || nowNanos - untilNanos >= 0;
     }
 
     /**
      * Returns the backoff after another failure. A failure during the backoff does not double it.
      */
-    Backoff next(long nowNanos) {
-      int times = isOver(nowNanos) ? Math.min(doublings + 1, DOUBLINGS_MAX) : doublings;
-      return new Backoff(nowNanos + (FIRST_NANOS << times), times);
+    Pause next(long nowNanos) {
+      long length = isOver(nowNanos) ? Backoff.after(nanos, FIRST_NANOS, LONGEST_NANOS) : nanos;
+      return new Pause(nowNanos + length, length);
     }
   }
 
   /** Holds the first few chunks that a store has failed to copy since its last success. */
   private static final class Streak {
     private final Set<ChunkId> chunks = new HashSet<>();
-    private Backoff backoff = Backoff.NONE;
+    private Pause backoff = Pause.NONE;
   }
 
   /** Records that the store failed to copy a chunk that has a readable replica. */
@@ -66,11 +66,11 @@ public final class CopyFailures {
   /** Records that the store failed to copy a chunk that may have no readable replica. */
   public void failedWithoutSource(StoreId store, ChunkId chunk, long nowNanos) {
     Copy copy = new Copy(store, chunk);
-    Backoff before = copies.remove(copy);
+    Pause before = copies.remove(copy);
     if (copies.size() >= COPIES_MAX) {
       copies.remove(copies.keySet().iterator().next());
     }
-    copies.put(copy, (before == null ? Backoff.NONE : before).next(nowNanos));
+    copies.put(copy, (before == null ? Pause.NONE : before).next(nowNanos));
   }
 
   /** Records a successful copy, which ends the store's backoff for all chunks. */
@@ -81,7 +81,7 @@ public final class CopyFailures {
   /** Whether this copy may be ordered on this store now. */
   public boolean mayTake(StoreId store, ChunkId chunk, long nowNanos) {
     Streak streak = streaks.get(store);
-    Backoff backoff = copies.getOrDefault(new Copy(store, chunk), Backoff.NONE);
+    Pause backoff = copies.getOrDefault(new Copy(store, chunk), Pause.NONE);
     return (streak == null || streak.backoff.isOver(nowNanos)) && backoff.isOver(nowNanos);
   }
 

@@ -1,5 +1,6 @@
 package io.oncefs.master.seal;
 
+import io.oncefs.common.Backoff;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Position;
@@ -138,10 +139,10 @@ public final class SealCoordinator {
 
   private static List<SealEffect> retry(FenceState replica, boolean unreachable) {
     replica.unreachable = unreachable;
-    long delay = RETRY_MIN_NANOS << Math.min(replica.failures, 10);
+    long delay = Backoff.doubled(RETRY_MIN_NANOS, replica.failures, RETRY_MAX_NANOS);
     replica.failures++;
     List<SealEffect> effects = new ArrayList<>();
-    effects.add(new SealEffect.Fence(replica.store(), Math.min(delay, RETRY_MAX_NANOS)));
+    effects.add(new SealEffect.Fence(replica.store(), delay));
     return effects;
   }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.oncefs.client.core.WriterEffect.ReturnTurn;
 import io.oncefs.client.core.WriterEffect.Send;
 import io.oncefs.client.core.WriterEffect.SendPrepare;
+import io.oncefs.common.Backoff;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkDescription;
@@ -242,7 +243,7 @@ final class DirectWrite<T> {
     if (granted && tail != null) {
       boolean everywhere = inFlight == NO_REQUEST;
       if (!everywhere) {
-        backoffNanos = Math.min(BACKOFF_NANOS_MAX, Math.max(BACKOFF_NANOS_MIN, 2 * backoffNanos));
+        backoffNanos = Backoff.after(backoffNanos, BACKOFF_NANOS_MIN, BACKOFF_NANOS_MAX);
         backoffStartNanos = lastActivityNanos;
       }
       effects.add(

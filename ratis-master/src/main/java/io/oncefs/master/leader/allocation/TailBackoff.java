@@ -1,5 +1,6 @@
 package io.oncefs.master.leader.allocation;
 
+import io.oncefs.common.Backoff;
 import io.oncefs.common.FileId;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,7 +21,7 @@ final class TailBackoff {
   void failed(FileId file, long nowNanos) {
     Failures before = failures.remove(file);
     int count = before == null ? 1 : before.count + 1;
-    long delay = count == 1 ? 0 : Math.min(FIRST_NANOS << Math.min(count - 2, 10), LONGEST_NANOS);
+    long delay = count == 1 ? 0 : Backoff.doubled(FIRST_NANOS, count - 2, LONGEST_NANOS);
     if (failures.size() >= FILES_MAX) {
       failures.remove(failures.keySet().iterator().next());
     }

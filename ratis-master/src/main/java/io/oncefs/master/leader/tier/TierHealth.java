@@ -1,5 +1,6 @@
 package io.oncefs.master.leader.tier;
 
+import io.oncefs.common.Backoff;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -65,7 +66,7 @@ final class TierHealth {
       Class<? extends TierTask> kind, ServerRow server, Refused cause, long nowNanos) {
     Failing before = failing.get(kind);
     long pause =
-        before == null ? PAUSE_NANOS_MIN : Math.min(PAUSE_NANOS_MAX, 2 * before.pauseNanos());
+        Backoff.after(before == null ? 0 : before.pauseNanos(), PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
     String error = cause.message() + " (on chunkserver " + server.address() + ")";
     failing.put(kind, new Failing(error, pause, nowNanos + pause));
     onError.run();

@@ -1,5 +1,6 @@
 package io.oncefs.client.session.master;
 
+import io.oncefs.common.Backoff;
 import io.oncefs.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,6 @@ final class TermProbeSelector {
     uselessInARow = 0;
     first++;
     backoffEndNanos = clock.nanos() + nextBackoffNanos;
-    nextBackoffNanos =
-        Math.min(BACKOFF_NANOS_MAX, Math.max(BACKOFF_NANOS_MIN, 2 * nextBackoffNanos));
+    nextBackoffNanos = Backoff.after(nextBackoffNanos, BACKOFF_NANOS_MIN, BACKOFF_NANOS_MAX);
   }
 }

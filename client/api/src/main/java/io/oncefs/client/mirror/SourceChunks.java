@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.context.ReplicaRound;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
@@ -118,55 +119,43 @@ final class SourceChunks {
         chunk.description().replicas().stream()
             .sorted(Comparator.comparing(each -> failing.contains(each.store())))
             .toList();
-    return ask(replicas, request, usable, "it has no valid replica");
+    return ReplicaRound.ask(replicas, each -> call(each, request), usable)
+        .exceptionallyCompose(
+            thrown ->
+                OperationFailed.future(
+                    Failure.of(
+                        Failure.Kind.UNAVAILABLE,
+                        "source: cannot read "
+                            + request.chunk()
+                            + ": "
+                            + OperationFailed.failureOf(thrown).message())));
   }
 
-  private CompletableFuture<ChunkReply> ask(
-      List<ReplicaLocation> replicas,
-      ChunkRequest request,
-      Predicate<ChunkReply> usable,
-      String problem) {
-    if (replicas.isEmpty()) {
-      return OperationFailed.future(
-          Failure.of(
-              Failure.Kind.UNAVAILABLE, "source: cannot read " + request.chunk() + ": " + problem));
-    }
-    ReplicaLocation replica = replicas.get(0);
+  /** Repeats the request for as long as the replica says that it is working on it. */
+  private CompletableFuture<ChunkReply> call(ReplicaLocation replica, ChunkRequest request) {
     long began = link.now();
     long timeoutNanos = link.readTimeout.nanos(ATTEMPT_NANOS);
     return link.atSource(cluster -> cluster.call(replica.destination(), request, timeoutNanos))
-        .exceptionally(
-            thrown -> {
-              failing.add(replica.store());
-              if (link.now() - began >= timeoutNanos) {
-                link.readTimeout.onTimeout();
-              }
-              return new ChunkReply.Refused(
-                  ChunkReply.Refused.Code.UNAVAILABLE,
-                  0,
-                  OperationFailed.failureOf(thrown).message());
-            })
-        .thenCompose(
-            reply -> {
-              if (usable.test(reply)) {
+        .whenComplete(
+            (reply, thrown) -> {
+              long took = link.now() - began;
+              if (thrown != null) {
+                failing.add(replica.store());
+                if (took >= timeoutNanos) {
+                  link.readTimeout.onTimeout();
+                }
+              } else if (!(reply instanceof ChunkReply.Refused)) {
                 failing.remove(replica.store());
-                if (link.now() - began < ATTEMPT_NANOS) {
+                if (took < ATTEMPT_NANOS) {
                   link.readTimeout.reset();
                 }
-                return completedFuture(reply);
-              } else if (reply instanceof ChunkReply.Refused refused
-                  && refused.code() == ChunkReply.Refused.Code.IN_HAND) {
-                return ask(replicas, request, usable, problem);
               }
-              return ask(
-                  replicas.subList(1, replicas.size()),
-                  request,
-                  usable,
-                  replica.address()
-                      + ": "
-                      + (reply instanceof ChunkReply.Refused refused
-                          ? refused.message()
-                          : "its bytes are damaged or missing"));
-            });
+            })
+        .thenCompose(
+            reply ->
+                reply instanceof ChunkReply.Refused refused
+                        && refused.code() == ChunkReply.Refused.Code.IN_HAND
+                    ? call(replica, request)
+                    : completedFuture(reply));
   }
 }

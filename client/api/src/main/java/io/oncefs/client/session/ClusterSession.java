@@ -239,19 +239,7 @@ public final class ClusterSession implements AutoCloseable {
   /** Sends a request to one chunkserver, once. A refusal is returned like any other reply. */
   public CompletableFuture<ChunkReply> call(
       Destination to, ChunkRequest request, long timeoutNanos) {
-    return context.onLoop(
-        () -> {
-          CompletableFuture<ChunkReply> reply = new CompletableFuture<>();
-          context.call(
-              to,
-              request,
-              timeoutNanos,
-              reply::complete,
-              (failure, detail) ->
-                  context.fail(
-                      reply, Failure.of(Failure.Kind.UNAVAILABLE, failure + " " + detail)));
-          return reply;
-        });
+    return context.onLoop(() -> context.call(to, request, timeoutNanos));
   }
 
   /** Opens a reader of a file. */

@@ -154,6 +154,20 @@ public record ClientContext(
         failure -> {});
   }
 
+  /** Sends a request to a chunkserver. The future fails as unavailable if there is no reply. */
+  public CompletableFuture<ChunkReply> call(
+      Destination to, ChunkRequest request, long timeoutNanos) {
+    CompletableFuture<ChunkReply> reply = new CompletableFuture<>();
+    call(
+        to,
+        request,
+        timeoutNanos,
+        reply::complete,
+        (failure, detail) ->
+            fail(reply, Failure.of(Failure.Kind.UNAVAILABLE, failure + " " + detail)));
+    return reply;
+  }
+
   /** Sends a request to a chunkserver. The callbacks run on the loop. */
   public void call(
       Destination to,

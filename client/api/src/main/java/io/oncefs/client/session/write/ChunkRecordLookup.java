@@ -6,6 +6,7 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.OpenChunkCall;
 import io.oncefs.client.session.context.OpenChunkResult;
+import io.oncefs.client.session.context.ReplicaRound;
 import io.oncefs.common.Backoff;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkInfo;
@@ -14,14 +15,13 @@ import io.oncefs.protocol.ChunkReply.CommittedTo;
 import io.oncefs.protocol.ChunkReply.FoundRecords;
 import io.oncefs.protocol.ChunkRequest.CommittedLength;
 import io.oncefs.protocol.ChunkRequest.FindRecords;
-import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.DescribeChunk;
 import io.oncefs.protocol.ReplicaLocation;
-import io.oncefs.protocol.rpc.CallFailure;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
 /**
  * Looks up idempotency records in one chunk, such that a missing record is really absent. A sealed
@@ -44,8 +44,6 @@ final class ChunkRecordLookup {
    * round.
    */
   private long attemptNanos;
-
-  private String lastProblem = "no replica was asked";
 
   private ChunkRecordLookup(ClientContext context, FindRecords request, long deadlineNanos) {
     this.context = context;
@@ -72,7 +70,7 @@ final class ChunkRecordLookup {
       // The chunk never started, so no replica needs to know it.
       answer.complete(new OpenChunkResult<>(new FoundRecords(List.of(), true, true, 0), chunk));
     } else {
-      askReplica(chunk, 0);
+      askReplicas(chunk);
     }
   }
 
@@ -119,35 +117,32 @@ final class ChunkRecordLookup {
         this::fail);
   }
 
-  private void askReplica(ChunkInfo chunk, int tried) {
-    List<ReplicaLocation> replicas = chunk.description().replicas();
-    if (tried >= replicas.size()) {
-      nextRound();
-      return;
-    }
-    Destination replica = replicas.get((firstReplica + tried) % replicas.size()).destination();
-    BiConsumer<CallFailure, String> next =
-        (failure, detail) -> {
-          lastProblem = replica.address() + ": " + failure + " " + detail;
-          askReplica(chunk, tried + 1);
-        };
-    context.call(replica, request, attemptNanos, reply -> onFound(chunk, tried, reply), next);
+  private void askReplicas(ChunkInfo chunk) {
+    List<ReplicaLocation> replicas = new ArrayList<>(chunk.description().replicas());
+    Collections.rotate(replicas, -firstReplica);
+    context.when(
+        ReplicaRound.ask(
+            replicas,
+            each -> context.call(each.destination(), request, attemptNanos),
+            ChunkRecordLookup::isFinal),
+        reply -> {
+          if (reply instanceof ChunkReply.Refused refused) {
+            fail(Failures.ofRefusal(refused));
+          } else {
+            answer.complete(new OpenChunkResult<>((FoundRecords) reply, chunk));
+          }
+        },
+        failure -> nextRound(failure.message()));
   }
 
-  private void onFound(ChunkInfo chunk, int tried, ChunkReply reply) {
-    if (reply instanceof FoundRecords found && found.sealed()) {
-      answer.complete(new OpenChunkResult<>(found, chunk));
-    } else if (reply instanceof ChunkReply.Refused refused
-        && refused.code() == ChunkReply.Refused.Code.PERMISSION_DENIED) {
-      fail(Failures.ofRefusal(refused));
-    } else {
-      // A replica that does not know the seal may not know all commits.
-      lastProblem = "a replica that should be sealed answered " + reply;
-      askReplica(chunk, tried + 1);
-    }
+  /** A replica that does not know the seal may not know all commits. */
+  private static boolean isFinal(ChunkReply reply) {
+    return reply instanceof ChunkReply.Refused refused
+        ? refused.code() == ChunkReply.Refused.Code.PERMISSION_DENIED
+        : reply instanceof FoundRecords found && found.sealed();
   }
 
-  private void nextRound() {
+  private void nextRound(String lastProblem) {
     if (context.now() >= deadlineNanos) {
       fail(
           Failure.of(
@@ -161,7 +156,7 @@ final class ChunkRecordLookup {
       return;
     }
     context.stalls().onRetry(lastProblem, answer);
-    attemptNanos = Math.min(2 * attemptNanos, context.settings().requestNanos());
+    attemptNanos = Backoff.doubled(attemptNanos, 1, context.settings().requestNanos());
     context
         .loop()
         .after(

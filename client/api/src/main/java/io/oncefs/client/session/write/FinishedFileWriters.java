@@ -2,6 +2,7 @@ package io.oncefs.client.session.write;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.client.session.context.ReplicaRound;
 import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
@@ -11,7 +12,6 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.WriterRow;
-import io.oncefs.protocol.rpc.CallFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,6 @@ public final class FinishedFileWriters {
   private final long deadlineNanos;
   private final AttemptTimeout timeout = new AttemptTimeout();
   private final CompletableFuture<Optional<WriterRow>> row = new CompletableFuture<>();
-  private int attempts;
 
   private FinishedFileWriters(ClientContext context, FileId file, WriterId writer) {
     this.context = context;
@@ -60,30 +59,33 @@ public final class FinishedFileWriters {
       retry("the masters know no sealed replica");
       return;
     }
-    context.call(
-        replicas.get(attempts++ % replicas.size()).destination(),
-        new ChunkRequest.FetchWriters(last.description().chunk(), sealedAt),
+    ChunkRequest request = new ChunkRequest.FetchWriters(last.description().chunk(), sealedAt);
+    context.when(
+        ReplicaRound.ask(
+            replicas, each -> call(each, request), ChunkReply.Writers.class::isInstance),
+        reply ->
+            row.complete(
+                ((ChunkReply.Writers) reply)
+                    .table().rows().stream()
+                        .filter(each -> each.writer().equals(writer))
+                        .findFirst()),
+        failure -> retry(failure.message()));
+  }
+
+  private CompletableFuture<ChunkReply> call(ReplicaLocation replica, ChunkRequest request) {
+    long began = context.now();
+    long nanos =
         Math.max(
             1,
-            Math.min(
-                timeout.nanos(context.settings().readAttemptNanos()),
-                deadlineNanos - context.now())),
-        reply -> {
-          if (reply instanceof ChunkReply.Writers writers) {
-            row.complete(
-                writers.table().rows().stream()
-                    .filter(each -> each.writer().equals(writer))
-                    .findFirst());
-          } else {
-            retry(reply.toString());
-          }
-        },
-        (failure, detail) -> {
-          if (failure == CallFailure.TIMEOUT) {
-            timeout.onTimeout();
-          }
-          retry(failure + " " + detail);
-        });
+            Math.min(timeout.nanos(context.settings().readAttemptNanos()), deadlineNanos - began));
+    return context
+        .call(replica.destination(), request, nanos)
+        .whenComplete(
+            (reply, thrown) -> {
+              if (thrown != null && context.now() - began >= nanos) {
+                timeout.onTimeout();
+              }
+            });
   }
 
   private void retry(String problem) {

@@ -15,23 +15,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the events of a change by comparing the paths that it names before and after it. */
 final class ChangeEvents {
-  private static final Set<Class<?>> OF_PROPERTIES =
-      Set.of(
-          MasterRequest.Touch.class,
-          FileChange.SetModified.class,
-          FileChange.SetAttributes.class,
-          FileChange.UpdateAttributes.class,
-          FileChange.SetReplication.class,
-          FileChange.SetRetention.class,
-          FileChange.SetPolicy.class,
-          FileChange.SetQuota.class);
+  /** What a kind of change alters in an entry that it does not create, move or delete. */
+  enum Alters {
+    /** Its bytes, or whether it is finished. The events follow from its row. */
+    CONTENT,
+    PROPERTIES,
+    PERMISSIONS,
+    /** Nothing that a watcher can see. */
+    NOTHING
+  }
 
   private final Change change;
+  private final Alters alters;
   private final OperationContext context;
   private final EventRecorder recorder;
   private final List<PathWalk> before;
@@ -39,13 +38,18 @@ final class ChangeEvents {
 
   /** Looks up the paths. Call it before the change is applied. */
   ChangeEvents(
-      Change change, List<String> paths, OperationContext context, EventRecorder recorder) {
+      Change change,
+      Alters alters,
+      List<String> paths,
+      OperationContext context,
+      EventRecorder recorder) {
     this.change = change;
+    this.alters = alters;
     this.context = context;
     this.recorder = recorder;
     this.before = paths.stream().distinct().map(context::walk).toList();
     this.permissionBefore =
-        change instanceof FileChange.SetPermission
+        alters == Alters.PERMISSIONS
             ? new PermissionIndex(context.namespace().tables()::table).of(before.get(0).deepest())
             : null;
   }
@@ -98,9 +102,9 @@ final class ChangeEvents {
   private void stayed(FileRow old, FileRow row) {
     if (permissionBefore != null) {
       recorder.permissionsChanged(row, permissionBefore);
-    } else if (OF_PROPERTIES.contains(change.getClass())) {
+    } else if (alters == Alters.PROPERTIES) {
       recorder.propertiesChanged(row);
-    } else {
+    } else if (alters == Alters.CONTENT) {
       recorder.edited(old, row);
     }
   }

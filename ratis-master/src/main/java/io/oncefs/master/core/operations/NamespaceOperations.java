@@ -6,6 +6,7 @@ import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.RevisionIndex;
+import io.oncefs.master.core.operations.ChangeEvents.Alters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.Command;
@@ -54,48 +55,57 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the operation for each kind of namespace change. */
 public final class NamespaceOperations {
-  private static final Map<Class<?>, NamespaceOperation<?>> BY_TYPE =
+  private record Row(Alters alters, NamespaceOperation<?> operation) {}
+
+  private static final Map<Class<?>, Row> BY_TYPE =
       Map.ofEntries(
-          row(CreateFile.class, new CreateFileOperation()),
-          row(MakeDirectory.class, new MakeDirectoryOperation()),
-          row(Rename.class, new RenameOperation()),
-          row(Delete.class, new DeleteOperation()),
-          row(Undelete.class, new UndeleteOperation()),
-          row(Expunge.class, new ExpungeOperation()),
-          row(Touch.class, new TouchOperation()),
-          row(Truncate.class, new TruncateOperation()),
-          row(Trim.class, new TrimOperation()),
-          row(Concat.class, new ConcatOperation()),
-          row(Clone.class, new CloneOperation()),
-          row(CreateSnapshot.class, new CreateSnapshotOperation()),
-          row(DeleteSnapshot.class, new DeleteSnapshotOperation()),
-          row(CreateWithAttributes.class, new CreateWithAttributesOperation()),
-          row(PutFile.class, new PutFileOperation(null)),
-          row(SetAttributes.class, new SetAttributesOperation()),
-          row(FileChange.CreateWithMode.class, new CreateWithModeOperation()),
-          row(FileChange.UpdateAttributes.class, new UpdateAttributesOperation()),
-          row(SetModified.class, new SetModifiedOperation()),
-          row(SetReplication.class, new SetReplicationOperation()),
-          row(SetRetention.class, new SetRetentionOperation()),
-          row(SetQuota.class, new SetQuotaOperation()),
-          row(FileChange.SetFeed.class, new SetFeedOperation()),
-          row(FileChange.SetPolicy.class, new TierOperations.SetStoragePolicy()),
-          row(TierChange.SetTier.class, new TierOperations.Define()),
-          row(TierChange.RemoveTier.class, new TierOperations.Remove()),
-          row(TierChange.ConfirmRestore.class, new TierOperations.Confirm()),
-          row(FileChange.SetPermission.class, new SetPermissionOperation()),
-          row(SecurityChange.IssueToken.class, new TokenOperations.Issue()),
-          row(SecurityChange.RenewToken.class, new TokenOperations.Renew()),
-          row(SecurityChange.RevokeToken.class, new TokenOperations.Revoke()),
-          row(SecurityChange.RotateKey.class, new TokenOperations.Rotate()),
-          row(DeleteIf.class, new DeleteIfOperation()),
-          row(ReplaceIf.class, new ReplaceIfOperation()));
+          row(CreateFile.class, Alters.CONTENT, new CreateFileOperation()),
+          row(MakeDirectory.class, Alters.CONTENT, new MakeDirectoryOperation()),
+          row(Rename.class, Alters.CONTENT, new RenameOperation()),
+          row(Delete.class, Alters.CONTENT, new DeleteOperation()),
+          row(Undelete.class, Alters.CONTENT, new UndeleteOperation()),
+          row(Expunge.class, Alters.CONTENT, new ExpungeOperation()),
+          row(Touch.class, Alters.PROPERTIES, new TouchOperation()),
+          row(Truncate.class, Alters.CONTENT, new TruncateOperation()),
+          row(Trim.class, Alters.CONTENT, new TrimOperation()),
+          row(Concat.class, Alters.CONTENT, new ConcatOperation()),
+          row(Clone.class, Alters.CONTENT, new CloneOperation()),
+          row(CreateSnapshot.class, Alters.CONTENT, new CreateSnapshotOperation()),
+          row(DeleteSnapshot.class, Alters.CONTENT, new DeleteSnapshotOperation()),
+          row(CreateWithAttributes.class, Alters.CONTENT, new CreateWithAttributesOperation()),
+          row(PutFile.class, Alters.CONTENT, new PutFileOperation(null)),
+          row(SetAttributes.class, Alters.PROPERTIES, new SetAttributesOperation()),
+          row(FileChange.CreateWithMode.class, Alters.CONTENT, new CreateWithModeOperation()),
+          row(
+              FileChange.UpdateAttributes.class,
+              Alters.PROPERTIES,
+              new UpdateAttributesOperation()),
+          row(SetModified.class, Alters.PROPERTIES, new SetModifiedOperation()),
+          row(SetReplication.class, Alters.PROPERTIES, new SetReplicationOperation()),
+          row(SetRetention.class, Alters.PROPERTIES, new SetRetentionOperation()),
+          row(SetQuota.class, Alters.PROPERTIES, new SetQuotaOperation()),
+          row(FileChange.SetFeed.class, Alters.NOTHING, new SetFeedOperation()),
+          row(FileChange.SetPolicy.class, Alters.PROPERTIES, new TierOperations.SetStoragePolicy()),
+          row(TierChange.SetTier.class, Alters.NOTHING, new TierOperations.Define()),
+          row(TierChange.RemoveTier.class, Alters.NOTHING, new TierOperations.Remove()),
+          row(TierChange.ConfirmRestore.class, Alters.NOTHING, new TierOperations.Confirm()),
+          row(FileChange.SetPermission.class, Alters.PERMISSIONS, new SetPermissionOperation()),
+          row(SecurityChange.IssueToken.class, Alters.NOTHING, new TokenOperations.Issue()),
+          row(SecurityChange.RenewToken.class, Alters.NOTHING, new TokenOperations.Renew()),
+          row(SecurityChange.RevokeToken.class, Alters.NOTHING, new TokenOperations.Revoke()),
+          row(SecurityChange.RotateKey.class, Alters.NOTHING, new TokenOperations.Rotate()),
+          row(DeleteIf.class, Alters.CONTENT, new DeleteIfOperation()),
+          row(ReplaceIf.class, Alters.CONTENT, new ReplaceIfOperation()));
 
   private NamespaceOperations() {}
 
-  private static <C extends Change> Map.Entry<Class<?>, NamespaceOperation<?>> row(
-      Class<C> type, NamespaceOperation<C> operation) {
-    return Map.entry(type, operation);
+  private static <C extends Change> Map.Entry<Class<?>, Row> row(
+      Class<C> type, Alters alters, NamespaceOperation<C> operation) {
+    return Map.entry(type, new Row(alters, operation));
+  }
+
+  private static Row rowOf(Change change) {
+    return Objects.requireNonNull(BY_TYPE.get(change.getClass()));
   }
 
   static Set<Class<?>> types() {
@@ -180,7 +190,8 @@ public final class NamespaceOperations {
     ChangeEvents events =
         recorder == null
             ? null
-            : new ChangeEvents(change, operation.paths(change), context, recorder);
+            : new ChangeEvents(
+                change, rowOf(change).alters(), operation.paths(change), context, recorder);
     Result result = application.get();
     if (events != null && (result instanceof Result.Entry || result instanceof Result.Deleted)) {
       events.record();
@@ -274,6 +285,6 @@ public final class NamespaceOperations {
 
   @SuppressWarnings("unchecked") // Each row pairs a type with its own operation.
   private static NamespaceOperation<Change> of(Change change) {
-    return (NamespaceOperation<Change>) Objects.requireNonNull(BY_TYPE.get(change.getClass()));
+    return (NamespaceOperation<Change>) rowOf(change).operation();
   }
 }

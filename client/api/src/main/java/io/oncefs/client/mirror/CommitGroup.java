@@ -1,5 +1,7 @@
 package io.oncefs.client.mirror;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.client.core.FeedReader.Delivery;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
@@ -34,6 +36,7 @@ final class CommitGroup {
       next.forEach(this::add);
       next = transactionAt(available, events);
     }
+    invariant(events > 0, "a group must begin with a commit");
   }
 
   private static List<FeedEvent> transactionAt(List<Delivery> available, int index) {

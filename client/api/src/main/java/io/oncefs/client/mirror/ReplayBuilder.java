@@ -1,5 +1,7 @@
 package io.oncefs.client.mirror;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
@@ -67,6 +69,11 @@ final class ReplayBuilder {
    */
   void addRecord(IdempotencyRecord record, Slice bytes) {
     long stored = end - record.offset();
+    invariant(
+        stored >= 0 || record.kind() == RecordKind.EXPIRE_WRITER,
+        "%s would leave a gap after %s",
+        record,
+        end);
     if (record.kind() == RecordKind.EXPIRE_WRITER) {
       add(record, Slice.EMPTY);
     } else if (stored > 0 && stored >= bytes.length()) {

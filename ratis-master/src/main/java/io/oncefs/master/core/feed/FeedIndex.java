@@ -1,5 +1,7 @@
 package io.oncefs.master.core.feed;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.Keys;
@@ -65,6 +67,8 @@ public final class FeedIndex {
 
   /** Returns at most {@code max} events, starting at a number that the feed still has. */
   List<EventRow> events(FeedRow feed, long from, int max) {
+    invariant(
+        from >= feed.first() && from <= feed.end().number(), "%s has no event %s", feed, from);
     return from == feed.end().number()
         ? List.of()
         : Scans.values(

@@ -1,5 +1,7 @@
 package io.oncefs.master.core.feed;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.feed.FeedIndex.EventKey;
@@ -64,6 +66,7 @@ public final class Feeds {
 
   private FeedRow retire(FeedRow feed) {
     tables.table(FeedIndex.BY_DIRECTORY).delete(feed.directory());
+    invariant(!feed.retired() && counters.get(Counter.FEEDS) > 0, "%s is retired twice", feed);
     counters.add(Counter.FEEDS, -1);
     return feed.asRetired();
   }
@@ -104,6 +107,7 @@ public final class Feeds {
   }
 
   private void put(FeedRow feed) {
+    invariant(feed.events() >= 0, "%s begins after its end", feed);
     tables.table(FeedIndex.FEEDS).put(feed.id(), feed);
   }
 

@@ -1,5 +1,7 @@
 package io.oncefs.master.core.mirror;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkTables;
@@ -387,6 +389,8 @@ final class MirroredTree {
   }
 
   private void store(MirrorCopy copy, long truncations, long settledChunk) {
+    invariant(
+        truncations >= copy.truncations(), "%s goes back to truncation %s", copy, truncations);
     tables
         .table(MirrorTables.COPIES)
         .put(copy.file().file(), new CopyRow(mirror, copy.source(), truncations, settledChunk));

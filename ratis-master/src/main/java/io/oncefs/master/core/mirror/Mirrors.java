@@ -1,5 +1,7 @@
 package io.oncefs.master.core.mirror;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.feed.Feeds;
 import io.oncefs.master.core.namespace.MirrorIndex;
@@ -276,6 +278,7 @@ public final class Mirrors {
     tree.exemptFromRetentionAbove();
     IncompleteCopies.clear(namespace.tables(), row.id());
     store(change, row.with(Phase.PROMOTED).with(row.health().with("")));
+    invariant(index.hasMirrors(), "the mirror into %s was not counted", change.path());
     counters.add(Counter.MIRRORS, -1);
     return status(change);
   }
@@ -321,6 +324,13 @@ public final class Mirrors {
   }
 
   private void store(MirrorChange change, MirrorRow row) throws StepRefused {
+    MirrorIndex.Enclosing before = index.at(change.path());
+    invariant(
+        before == null
+            || (before.row().id() == row.id() && before.row().phase().compareTo(row.phase()) <= 0),
+        "the mirror %s goes back to %s",
+        before,
+        row);
     namespace.set(MirrorTables.MIRRORS, directory(change).id(), row);
   }
 

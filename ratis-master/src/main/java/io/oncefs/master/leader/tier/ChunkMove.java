@@ -1,5 +1,7 @@
 package io.oncefs.master.leader.tier;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.master.core.chunks.ChunkIndex;
@@ -339,6 +341,7 @@ final class ChunkMove {
 
   private void verifyReplicas(ImageLocation image, int verified) {
     if (verified == holders.size()) {
+      invariant(verified > 0, "the image of %s would be dropped without a replica", row.id());
       logIf(
           true,
           new ImageStep(

@@ -1,5 +1,7 @@
 package io.oncefs.master.leader.tier;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.policy.StorageGoal;
 import java.util.HashSet;
@@ -82,7 +84,7 @@ final class ChunkMover {
               context,
               state,
               () -> {
-                running.remove(chunk);
+                invariant(running.remove(chunk), "the move of %s has ended twice", chunk);
                 startQueued();
               })
           .start(check);

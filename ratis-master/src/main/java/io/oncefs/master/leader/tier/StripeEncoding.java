@@ -1,5 +1,7 @@
 package io.oncefs.master.leader.tier;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.Position;
 import io.oncefs.master.model.ImageStep;
 import io.oncefs.master.model.ImageStep.Kind;
@@ -70,6 +72,10 @@ final class StripeEncoding {
 
   /** Writes the stripe with this id to these stores. */
   void start(ImageId id, Position sealedAt, List<ServerRow> targets) {
+    invariant(
+        targets.stream().map(ServerRow::chunkserver).distinct().count() == targets.size(),
+        "two fragments of %s would share a chunkserver",
+        id);
     List<FragmentLocation> fragments =
         targets.stream()
             .map(

@@ -29,6 +29,7 @@ import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,26 @@ class FeedTest {
             "DELETE /in/b",
             "MOVE_IN /in/c"),
         lines(page("/in", start, null)));
+  }
+
+  @Test
+  void eachChangeOfAPropertyHasOneEvent() {
+    state.apply(new Command.RaiseFeatureLevel(FeatureLevel.LATEST));
+    state.create("/in/f");
+    FeedPosition start = enable("/in", 0, 1 << 20);
+    List<Function<RequestId, Change>> changes =
+        List.of(
+            id -> new MasterRequest.Touch(id, "/in/f"),
+            id -> new FileChange.SetModified(id, "/in/f", 5),
+            id -> new FileChange.SetAttributes(id, "/in/f", List.of(), List.of("a")),
+            id -> new FileChange.SetReplication(id, "/in/f", 2, 2),
+            id -> new FileChange.SetRetention(id, "/in/f", new Retention(5, 0)));
+    changes.forEach(each -> Fixture.status(change(each)));
+    change(id -> new FileChange.SetPermission(id, "/in/f", "bob", "staff", 0));
+    List<String> expected =
+        new ArrayList<>(Collections.nCopies(changes.size(), "PROPERTIES /in/f"));
+    expected.add("PERMISSIONS /in/f");
+    assertEquals(expected, lines(page("/in", start, null)));
   }
 
   @Test

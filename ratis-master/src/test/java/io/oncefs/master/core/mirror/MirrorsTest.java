@@ -1,0 +1,140 @@
+package io.oncefs.master.core.mirror;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.Fixture;
+import io.oncefs.master.core.Invariants;
+import io.oncefs.master.core.feed.EventRecorder;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.protocol.EntryState;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FeedPosition;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.MirrorStatus.Phase;
+import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.security.Permission;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The logged steps of a mirror on its target. */
+class MirrorsTest {
+
+  private static final FileId SOURCE = new FileId(77);
+  private static final FeedPosition START = new FeedPosition(1, 0, 0);
+  private static final EntryState STATE =
+      new EntryState(
+          Fixture.THREE, new Permission("ann", "staff", 0b110_000_000), List.of(), null, null);
+
+  private final Fixture state = new Fixture();
+
+  private Result steps(long session, MirrorStep... steps) {
+    return state.apply(
+        new Command.Change(
+            new MirrorChange(state.freshRequest(), "/copy", session, List.of(steps))));
+  }
+
+  private Result attach(long holder, long session) {
+    return steps(session, new MirrorStep.Attach(holder, "/logs", START, false));
+  }
+
+  private static void assertRefused(Code expected, Result result) {
+    assertEquals(expected, assertInstanceOf(Result.Refused.class, result).code());
+  }
+
+  private Phase phase() {
+    return state.read(rows -> new MirrorIndex(rows).at("/copy").row().phase());
+  }
+
+  private FileRow find(String path) {
+    return state
+        .read(rows -> Optional.ofNullable(new FileTree(rows).walk(new FilePath(path)).found()))
+        .orElse(null);
+  }
+
+  private void placeFile(boolean incomplete) {
+    Fixture.status(
+        steps(
+            1,
+            new MirrorStep.Activate(SOURCE, Fixture.THREE),
+            new MirrorStep.PlaceFile(SOURCE, "/d/f", STATE, incomplete)));
+  }
+
+  @BeforeEach
+  void attachTheFirstProcess() {
+    state.apply(new Command.RaiseFeatureLevel(FeatureLevel.V9));
+    Fixture.status(attach(10, 1));
+  }
+
+  @AfterEach
+  void theTablesAreConsistent() {
+    assertEquals(List.of(), state.read(Invariants::broken));
+  }
+
+  @Test
+  void anotherProcessTakesOverOnlyAfterTheLeaseAndFencesTheFirst() {
+    state.advance(9_999);
+    assertRefused(Code.PRECONDITION_FAILED, attach(20, 2));
+    state.advance(1);
+    Fixture.status(attach(20, 2));
+    assertRefused(
+        Code.PRECONDITION_FAILED, steps(1, new MirrorStep.Activate(SOURCE, Fixture.THREE)));
+    Fixture.status(steps(2, new MirrorStep.Heartbeat(0)));
+  }
+
+  @Test
+  void aCopyIsPrivateUntilItsDirectoryHasItsOwnState() {
+    placeFile(false);
+    assertEquals(STATE, state.read(rows -> EventRecorder.stateOf(rows, find("/copy/d/f"))));
+    assertEquals(
+        0b111_000_000,
+        (int) state.read(rows -> EventRecorder.stateOf(rows, find("/copy/d")).permission().mode()));
+  }
+
+  @Test
+  void onlyAPromotionMakesTheTreeWritableAndItEndsTheMirror() {
+    placeFile(false);
+    assertRefused(Code.READ_ONLY, state.delete("/copy/d/f"));
+    assertRefused(Code.PRECONDITION_FAILED, steps(0, new MirrorStep.Promote(false)));
+    assertEquals(Phase.COPYING, phase());
+
+    steps(1, new MirrorStep.Progress(START, false), new MirrorStep.Heartbeat(0));
+    assertEquals(Phase.FOLLOWING, phase());
+    Fixture.status(steps(0, new MirrorStep.Promote(false)));
+    assertEquals(Phase.PROMOTED, phase());
+
+    assertRefused(Code.FINISHED, steps(1, new MirrorStep.RemoveFile(SOURCE)));
+    assertRefused(Code.FINISHED, attach(10, 3));
+    assertInstanceOf(Result.Deleted.class, state.delete("/copy/d/f"));
+  }
+
+  @Test
+  void anIncompleteCopyIsHiddenUntilTheListingEnds() {
+    placeFile(true);
+    FileRow copy = find("/copy/d/f");
+    assertEquals(true, state.read(rows -> new IncompleteCopies(rows).covers(copy)));
+    steps(1, new MirrorStep.Progress(START, false));
+    steps(1, new MirrorStep.Progress(START.at(1), true));
+    assertEquals(false, state.read(rows -> new IncompleteCopies(rows).covers(copy)));
+  }
+
+  @Test
+  void aTrimBeyondTheEndOfACopyMovesItsStart() {
+    placeFile(false);
+    steps(1, new MirrorStep.Trim(SOURCE, 500, 500));
+    assertEquals(500, find("/copy/d/f").edits().firstOffset());
+    assertEquals(
+        500L,
+        (long) state.read(rows -> new MirrorIndex(rows).at("/copy").row().health().skippedBytes()));
+  }
+}

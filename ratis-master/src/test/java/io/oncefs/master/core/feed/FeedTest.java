@@ -1,4 +1,4 @@
-package io.oncefs.master.core;
+package io.oncefs.master.core.feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.Fixture;
+import io.oncefs.master.core.Invariants;
 import io.oncefs.master.core.access.AccessCheck;
-import io.oncefs.master.core.feed.FeedIndex;
-import io.oncefs.master.core.feed.FeedQuery;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;

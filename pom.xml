@@ -31,6 +31,7 @@
     <module>chunkserver</module>
     <module>storage-rocksdb</module>
     <module>ops/server</module>
+    <module>ops/cluster</module>
     <module>ops/cli</module>
     <module>ops/gateway</module>
     <module>ops/verify</module>
@@ -134,6 +135,11 @@
       <dependency>
         <groupId>io.oncefs</groupId>
         <artifactId>oncefs-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

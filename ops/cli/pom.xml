@@ -24,23 +24,11 @@
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-client</artifactId>
+      <artifactId>oncefs-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>me.tongfei</groupId>

@@ -32,6 +32,7 @@
     <module>storage-rocksdb</module>
     <module>ops/server</module>
     <module>ops/cluster</module>
+    <module>ops/simulator</module>
     <module>ops/cli</module>
     <module>ops/gateway</module>
     <module>ops/verify</module>
@@ -140,6 +141,11 @@
       <dependency>
         <groupId>io.oncefs</groupId>
         <artifactId>oncefs-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

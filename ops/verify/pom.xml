@@ -13,28 +13,20 @@
 
   <artifactId>oncefs-verify</artifactId>
   <name>OnceFS verification</name>
-  <description>The simulator, the explorer, chaos runs and mutants.</description>
-
-  <properties>
-    <test.heap>2g</test.heap>
-    <!-- The simulator runs long enough to gain from the optimizing compiler. -->
-    <test.vm>-XX:+UseParallelGC</test.vm>
-  </properties>
+  <description>Chaos runs, mutants, and the commands of the simulator and the explorer.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-simulator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.oncefs</groupId>
       <artifactId>oncefs-ops</artifactId>
     </dependency>
     <dependency>
       <groupId>io.oncefs</groupId>
       <artifactId>oncefs-ops</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-chunkserver</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -38,6 +38,7 @@
     <module>ops/verify</module>
     <module>ops/bench</module>
     <module>ops/packaging</module>
+    <module>ops/system</module>
   </modules>
 
   <properties>
@@ -90,7 +91,7 @@
     <!-- Whether to skip what only a release needs: the shaded client, sources, Javadoc and the archive. -->
     <release.skip>false</release.skip>
 
-    <license.report>${maven.multiModuleProjectDirectory}/ops/packaging/src/test/java/io/oncefs/ops/release/LicenseReport.java</license.report>
+    <license.report>${maven.multiModuleProjectDirectory}/ops/system/src/test/java/io/oncefs/ops/release/LicenseReport.java</license.report>
 
     <!-- JUnit tags that do not run. The profiles "long" and "full" change it. -->
     <excludedGroups>long,full</excludedGroups>

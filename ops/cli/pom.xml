@@ -15,12 +15,6 @@
   <name>OnceFS command line</name>
   <description>The oncefs command: file and admin commands, bootstrap and quickstart.</description>
 
-  <properties>
-    <test.heap>2g</test.heap>
-    <test.processes>@${project.build.directory}/test-processes/arguments</test.processes>
-    <test.processes.skip>${skipTests}</test.processes.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
@@ -56,17 +50,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Most of these tests wait for servers, and every later module waits for this one. -->
-          <forkCount>3</forkCount>
-          <environmentVariables>
-            <!-- The processes that tests start are too short-lived to gain from the optimizing compiler. -->
-            <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1 ${test.processes}</ONCEFS_JAVA_OPTS>
-          </environmentVariables>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -114,35 +97,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>test-processes</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${test.processes.skip}</skip>
-              <target>
-                <ant antfile="${project.basedir}/test-processes.xml" inheritRefs="true"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Building a class archive does not pay off for a few tests. -->
-      <id>quick</id>
-      <properties>
-        <test.processes/>
-        <test.processes.skip>true</test.processes.skip>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -16,17 +16,16 @@
   <description>Serves the files of a cluster over the S3 and Durable Streams protocols.</description>
 
   <properties>
-    <!-- S3Proxy's API changes between releases. The other three are the versions that it was built with. -->
+    <!-- S3Proxy's API changes between releases. The other two are the versions that it was built with. -->
     <s3proxy.version>4.1.0</s3proxy.version>
     <jetty.version>12.1.16</jetty.version>
     <jackson3.version>3.3.1</jackson3.version>
-    <aws-transfer-manager.version>2.59.7</aws-transfer-manager.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-ops</artifactId>
+      <artifactId>oncefs-cluster</artifactId>
     </dependency>
     <dependency>
       <!-- Without the SDKs of the clouds that it can forward to. -->
@@ -63,42 +62,6 @@
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>
           <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-ops</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-protocol</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <version>${aws-sdk.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>netty-nio-client</artifactId>
-      <version>${aws-sdk.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3-transfer-manager</artifactId>
-      <version>${aws-transfer-manager.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

@@ -13,12 +13,10 @@
 
   <artifactId>oncefs-distribution</artifactId>
   <name>OnceFS distribution</name>
-  <description>Assembles the release archive, and tests the product as a whole.</description>
+  <description>Assembles the release archive, and checks the architecture and the manual.</description>
 
   <properties>
     <dist.directory>${project.basedir}/../target/dist</dist.directory>
-    <!-- An application's own gRPC, built on Netty 4.1, that the shaded client must work beside. -->
-    <older-grpc.version>1.60.1</older-grpc.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -87,13 +85,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The interoperability tests wait for this module. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -107,85 +98,6 @@
                 <ant antfile="${project.basedir}/assemble.xml" inheritRefs="true"/>
               </target>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>older-grpc</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <skip>${release.skip}</skip>
-              <outputDirectory>${project.build.directory}/older-grpc</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>io.grpc</groupId>
-                  <artifactId>grpc-api</artifactId>
-                  <version>${older-grpc.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.grpc</groupId>
-                  <artifactId>grpc-core</artifactId>
-                  <version>${older-grpc.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.grpc</groupId>
-                  <artifactId>grpc-util</artifactId>
-                  <version>${older-grpc.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.grpc</groupId>
-                  <artifactId>grpc-netty-shaded</artifactId>
-                  <version>${older-grpc.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.perfmark</groupId>
-                  <artifactId>perfmark-api</artifactId>
-                  <version>0.26.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.google.guava</groupId>
-                  <artifactId>guava</artifactId>
-                  <version>32.0.1-android</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.google.guava</groupId>
-                  <artifactId>failureaccess</artifactId>
-                  <version>1.0.1</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.google.protobuf</groupId>
-                  <artifactId>protobuf-java</artifactId>
-                  <version>3.21.12</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <skipITs>${release.skip}</skipITs>
-          <argLine>-Xmx512m ${test.vm} -Dfile.encoding=UTF-8 -Doncefs.test.process=${surefire.forkNumber}</argLine>
-          <forkCount>2</forkCount>
-          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <trimStackTrace>false</trimStackTrace>
-          <systemPropertyVariables>
-            <oncefs.test.version>${project.version}</oncefs.test.version>
-          </systemPropertyVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
           </execution>
         </executions>
       </plugin>

@@ -8,9 +8,14 @@
 
   <target name="arguments" unless="maven.test.skip">
     <delete dir="${home}"/>
-    <jar destfile="${home}/oncefs-ops.jar" basedir="${project.build.outputDirectory}" compress="false"/>
-    <pathconvert property="jars" refid="maven.runtime.classpath">
-      <map from="${project.build.outputDirectory}" to="${home}/oncefs-ops.jar"/>
+    <mkdir dir="${home}"/>
+    <pathconvert property="jars">
+      <restrict>
+        <path refid="maven.runtime.classpath"/>
+        <not>
+          <name name="${project.build.outputDirectory}"/>
+        </not>
+      </restrict>
     </pathconvert>
     <java classname="io.oncefs.ops.cli.Main" classpath="${jars}" fork="true" timeout="300000" output="${home}/rehearsal.log">
       <jvmarg line="-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>

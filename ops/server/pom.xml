@@ -47,10 +47,6 @@
       <artifactId>oncefs-storage-rocksdb</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-client</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -99,6 +95,17 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- A sample master for the tests of other modules' pages. -->
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Gives version.properties its commit. Later versions need Maven 3.9. -->
         <groupId>io.github.git-commit-id</groupId>

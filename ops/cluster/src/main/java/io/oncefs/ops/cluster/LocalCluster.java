@@ -5,6 +5,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.ops.browse.BrowsePages;
 import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
@@ -130,6 +131,7 @@ public final class LocalCluster implements AutoCloseable {
             settings.master(address, data),
             "the defaults\n",
             new AdminGuard("", caller -> false),
+            BrowsePages::of,
             new ReportedFault(data.getFileName().toString())));
   }
 

@@ -108,6 +108,7 @@ enum Layer {
   STORAGE_ROCKSDB("chunk.store", "runtime.real", "runtime", "protocol", "common"),
 
   OPS_TEXT("common"),
+  OPS_BROWSE("*"),
   OPS_BUCKET("*"),
   OPS_CONFIG("*"),
   OPS_PKI("*"),

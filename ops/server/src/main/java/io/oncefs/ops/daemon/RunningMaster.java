@@ -13,6 +13,7 @@ import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.http.Page;
 import io.oncefs.ops.http.health.SecurityStatus;
 import io.oncefs.ops.http.pages.AdminPages;
 import io.oncefs.ops.http.view.ChunksSummary;
@@ -30,9 +31,12 @@ import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.security.Authenticator;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A master with its admin HTTP. */
 public final class RunningMaster implements MasterView, AutoCloseable {
@@ -42,17 +46,24 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   private final long started;
   private final AdminServer http;
 
-  private RunningMaster(MasterServer server, String configuration, AdminGuard guard, Clock clock)
+  private RunningMaster(
+      MasterServer server,
+      String configuration,
+      AdminGuard guard,
+      Function<MasterView, Map<String, Page>> morePages,
+      Clock clock)
       throws IOException {
     this.server = server;
     this.configuration = configuration;
     this.clock = clock;
     this.started = clock.nanos();
+    Map<String, Page> pages = new HashMap<>(AdminPages.of(this));
+    pages.putAll(morePages.apply(this));
     this.http =
         AdminServer.start(
             server.config().bindHost(),
             Quorum.port(httpAddress()),
-            AdminPages.of(this),
+            pages,
             AdminPages.actions(this),
             guard,
             server.authenticator());
@@ -64,13 +75,19 @@ public final class RunningMaster implements MasterView, AutoCloseable {
    *
    * @param configuration as it is shown on {@code /config}
    * @param guard authorizes admin changes
+   * @param morePages creates the pages that modules above this one add
    */
   public static RunningMaster start(
-      MasterConfig config, String configuration, AdminGuard guard, FaultHandler faults)
+      MasterConfig config,
+      String configuration,
+      AdminGuard guard,
+      Function<MasterView, Map<String, Page>> morePages,
+      FaultHandler faults)
       throws IOException {
     MasterServer server = MasterServer.start(config, faults);
     try {
-      return new RunningMaster(server, configuration, guard, new RealHost(faults).clock());
+      return new RunningMaster(
+          server, configuration, guard, morePages, new RealHost(faults).clock());
     } catch (IOException | RuntimeException failed) {
       server.close();
       throw failed;

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.daemon;
 
+import io.oncefs.ops.browse.BrowsePages;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShutdownSignal;
@@ -49,6 +50,7 @@ public final class MasterCommand implements Callable<Integer> {
             settings.master(),
             settings.render(),
             guard(settings.adminToken()),
+            BrowsePages::of,
             new HaltOnFault())) {
       options.say(
           "master "

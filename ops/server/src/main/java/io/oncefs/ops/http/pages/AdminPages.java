@@ -52,12 +52,6 @@ public final class AdminPages {
             HttpResponse.json(
                 200, allDisks.of(master.servers().stream().filter(ServerInfo::live).toList())));
     pages.put(Route.VERSIONS.path(), query -> HttpResponse.json(200, versions(master, client)));
-    pages.put(Route.FILES.path(), new FilesPage(master));
-    pages.put(Route.FILE.path(), new FileDetailsPage(master));
-    pages.put(Route.FILE_CONTENT.path(), new FileContentPage(master));
-    pages.putAll(UsagePages.of(master));
-    pages.put(Route.TRANSACTIONS.path(), TransactionPages.transactions(master));
-    pages.put(Route.DECISIONS.path(), query -> TransactionPages.decisions(master));
     pages.put(Route.HOME.path(), new LivePage(master));
     return pages;
   }

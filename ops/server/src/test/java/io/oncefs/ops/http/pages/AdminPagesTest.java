@@ -3,7 +3,6 @@ package io.oncefs.ops.http.pages;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +13,6 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.BuildVersion;
-import io.oncefs.ops.http.Page;
 import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.view.NodeView;
 import io.oncefs.protocol.AdminState;
@@ -444,15 +442,6 @@ class AdminPagesTest {
     assertTrue(text.contains("oncefs_store_units_count 3.0"), text);
     assertTrue(text.contains("oncefs_store_journal_segments 1.0"), text);
     assertEquals(1, read.get());
-  }
-
-  @Test
-  void storedBytesAreNotServedAnonymouslyUnderAForeignName() {
-    Page content = AdminPages.of(master).get(Route.FILE_CONTENT.path());
-    for (String host : List.of("localhost:9642", "127.0.0.1", "[::1]:9642", master.httpAddress())) {
-      assertTrue(content.servesAnonymouslyAt(host), host);
-    }
-    assertFalse(content.servesAnonymouslyAt("localhost.example.com:9642"));
   }
 
   @Test

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A master whose state a test sets. */
-final class SampleMaster implements MasterView {
+public final class SampleMaster implements MasterView {
   /** Whether it has finished a pass over all chunks. */
   boolean counted = true;
 

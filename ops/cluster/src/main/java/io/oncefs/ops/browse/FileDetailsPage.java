@@ -1,4 +1,4 @@
-package io.oncefs.ops.http.pages;
+package io.oncefs.ops.browse;
 
 import io.oncefs.common.FileId;
 import io.oncefs.ops.http.HttpResponse;

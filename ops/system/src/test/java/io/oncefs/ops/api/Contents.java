@@ -7,8 +7,8 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.FileId;
-import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
@@ -95,7 +95,7 @@ final class Contents {
         .untilAsserted(assertion);
   }
 
-  static List<ChunkInfo> chunks(SharedCluster cluster, String path) throws Exception {
+  static List<ChunkInfo> chunks(TestCluster cluster, String path) throws Exception {
     List<ChunkInfo> chunks = new ArrayList<>();
     try (ChunkInspector inspector =
         ChunkInspector.connect(List.of(cluster.masters()), Credentials.PLAINTEXT)) {
@@ -105,7 +105,7 @@ final class Contents {
   }
 
   /** Asks the chunkservers how many replicas of these chunks they still have. */
-  static int replicasOnDisk(SharedCluster cluster, List<ChunkInfo> chunks) throws Exception {
+  static int replicasOnDisk(TestCluster cluster, List<ChunkInfo> chunks) throws Exception {
     int found = 0;
     try (ChunkInspector inspector =
         ChunkInspector.connect(List.of(cluster.masters()), Credentials.PLAINTEXT)) {

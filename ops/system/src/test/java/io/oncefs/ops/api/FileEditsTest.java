@@ -35,7 +35,7 @@ import io.oncefs.client.SequenceReused;
 import io.oncefs.client.SnapshotInfo;
 import io.oncefs.client.Trimmed;
 import io.oncefs.client.Truncated;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ import org.junit.jupiter.api.function.Executable;
 @Timeout(60)
 @Tag("long")
 class FileEditsTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(3);
 
   private final OnceFs fs = CLUSTER.fs();
 

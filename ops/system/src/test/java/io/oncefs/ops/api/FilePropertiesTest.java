@@ -34,7 +34,7 @@ import io.oncefs.client.ReadChannel;
 import io.oncefs.client.Retention;
 import io.oncefs.client.RetentionInfo;
 import io.oncefs.client.Transaction;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.protocol.ChunkInfo;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -57,7 +57,7 @@ import org.junit.jupiter.api.function.Executable;
 @Timeout(60)
 @Tag("long")
 class FilePropertiesTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(3);
 
   private final OnceFs fs = CLUSTER.fs();
 

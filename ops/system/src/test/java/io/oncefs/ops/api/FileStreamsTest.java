@@ -30,7 +30,7 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadChannel;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -56,7 +56,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Uploads, output streams, conditional appends and positional reads, through the public API. */
 @Timeout(60)
 class FileStreamsTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(3);
 
   private final OnceFs fs = CLUSTER.fs();
 

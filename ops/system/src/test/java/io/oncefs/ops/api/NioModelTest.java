@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.Truncated;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -66,7 +66,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisabledOnOs(OS.WINDOWS)
 @Tag("long")
 class NioModelTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(2);
 
   private static final int SEEDS = Integer.getInteger("oncefs.test.nio.seeds", 3);
   private static final int STEPS = 200;

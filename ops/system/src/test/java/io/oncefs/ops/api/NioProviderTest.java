@@ -29,7 +29,7 @@ import io.oncefs.client.Retention;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.client.Watch;
 import io.oncefs.client.nio.OnceFsFileSystemProvider;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -75,7 +75,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("long")
 class NioProviderTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(2);
 
   private final OnceFs fs = CLUSTER.fs();
   private Path directory;

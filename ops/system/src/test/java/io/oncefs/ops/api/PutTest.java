@@ -23,7 +23,7 @@ import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.common.Limits;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PutTest {
   private static final int SMALL_MAX = Limits.SMALL_FILE_BYTES_MAX;
 
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   private final OnceFs fs = cluster.fs();
 

@@ -18,7 +18,7 @@ import io.oncefs.client.Transaction;
 import io.oncefs.client.TransactionAborted;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(180)
 @Tag("long")
 class SmallTransactionsTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(3);
 
   private final OnceFs fs = CLUSTER.fs();
 

@@ -23,7 +23,7 @@ import io.oncefs.client.TransactionAborted;
 import io.oncefs.client.TransactionCommitted;
 import io.oncefs.client.TransactionInfo.State;
 import io.oncefs.client.Transactions;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class TransactionsTest {
 
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(3);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(3);
 
   private final OnceFs fs = CLUSTER.fs();
 

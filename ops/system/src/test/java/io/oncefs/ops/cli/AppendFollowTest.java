@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.oncefs.client.Appender;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code append --follow} across restarts. */
 class AppendFollowTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   @TempDir private Path directory;
   private int writes;

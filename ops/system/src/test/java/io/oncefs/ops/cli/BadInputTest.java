@@ -10,6 +10,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BadInputTest {
   private static final String CLOSED_PORT = "127.0.0.1:9";
 
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(1);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(1);
   @TempDir private Path directory;
 
   private static void assertRefused(int exit, String message, CommandResult result) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.Retention;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands that change existing files, and how the other commands show the result. */
 @Tag("long")
 class FileChangeCommandsTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   @TempDir private Path directory;
   private final OnceFs fs = cluster.fs();

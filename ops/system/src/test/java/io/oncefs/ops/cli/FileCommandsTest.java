@@ -13,6 +13,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.JavaCommand;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the file commands against a cluster that can append. */
 class FileCommandsTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
   @TempDir private Path directory;
   private final OnceFs fs = cluster.fs();
 

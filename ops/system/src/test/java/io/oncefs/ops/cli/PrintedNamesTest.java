@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cluster.Await;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What one command prints, the next accepts. */
 @Tag("long")
 class PrintedNamesTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   private static CommandResult exits(int exit, String line) {
     return cluster.exits(exit, line.split(" ", -1));

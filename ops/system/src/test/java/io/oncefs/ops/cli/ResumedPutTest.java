@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class ResumedPutTest {
   private static final int RECORD = 1 << 20;
   private static final int LENGTH = 2 * RECORD + RECORD / 2;
 
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
   @TempDir private Path directory;
   private final OnceFs fs = cluster.fs();
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.HumanSize;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands and options that users of coreutils and {@code hdfs dfs} expect. */
 @Tag("long")
 class ShellCommandsTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   @TempDir private Path directory;
   private final OnceFs fs = cluster.fs();

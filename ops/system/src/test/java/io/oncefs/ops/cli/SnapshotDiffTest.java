@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.Retention;
 import io.oncefs.client.StorageUsage;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("long")
 class SnapshotDiffTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   /** The last two sort differently in UTF-8 and in UTF-16. */
   private static final List<String> NAMES = List.of("a", "a-b", "b", "\uff21", "\ud83d\ude00");

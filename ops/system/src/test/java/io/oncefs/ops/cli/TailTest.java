@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cluster.JavaCommand;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(120)
 @Tag("long")
 class TailTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
   private final OnceFs fs = cluster.fs();
 
   private Process tail(String option, String number, String path) throws IOException {

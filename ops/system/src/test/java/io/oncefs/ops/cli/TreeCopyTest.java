@@ -20,6 +20,7 @@ import io.oncefs.ops.cli.file.tree.CopiedPermissions;
 import io.oncefs.ops.cli.file.tree.Metadata;
 import io.oncefs.ops.cli.file.tree.RestoredMetadata;
 import io.oncefs.ops.cli.file.tree.TreeCopy;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code put -r}, {@code get -r} and {@code cp}. */
 @Tag("long")
 class TreeCopyTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   @TempDir private Path directory;
   private final OnceFs fs = cluster.fs();

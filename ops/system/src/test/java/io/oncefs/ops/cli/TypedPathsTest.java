@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Paths as people type them for {@code cp} and {@code hdfs dfs}. */
 class TypedPathsTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
   @TempDir private Path directory;
 
   private static CommandResult exits(int exit, String... line) {

@@ -10,6 +10,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.WriterExpired;
 import io.oncefs.client.WriterFenced;
+import io.oncefs.ops.testbed.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class WriterCommandTest {
   private static final byte[] RECORD = "a line\n".getBytes(StandardCharsets.UTF_8);
 
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
   private final OnceFs fs = cluster.fs();
 
   private static CommandResult writer(String... arguments) {

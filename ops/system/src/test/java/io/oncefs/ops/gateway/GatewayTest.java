@@ -17,13 +17,13 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.config.TlsSettings;
-import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.ops.s3.Gateway;
 import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
@@ -76,7 +76,7 @@ import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
 /** The AWS SDK for Java, and requests that no SDK would send, against a gateway on loopback. */
 class GatewayTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(2);
 
   private static final AdminGuard GUARD = new AdminGuard("", caller -> false);
   private static final String B = "bucket";

@@ -10,10 +10,10 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.common.config.TlsSettings;
-import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.ops.s3.Gateway;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -66,7 +66,7 @@ import software.amazon.awssdk.transfer.s3.S3TransferManager;
 /** The AWS SDK for Java with its default settings, compared with simple models. */
 @org.junit.jupiter.api.Tag("long")
 class SdkCallsTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(2);
 
   private static final int PART_BYTES = 5 << 20;
   private static Gateway gateway;

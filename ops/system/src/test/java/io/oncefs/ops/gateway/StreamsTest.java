@@ -12,11 +12,11 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.common.Limits;
 import io.oncefs.common.config.TlsSettings;
-import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.s3.Gateway;
 import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.ops.testbed.TestCluster;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams through two gateways of a plaintext cluster, beside the Java client. */
 class StreamsTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(2);
 
   private static final String TEXT = "Content-Type: text/plain";
   private static final String JSON = "Content-Type: application/json";

@@ -13,10 +13,10 @@ import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cli.FakeAdminHttp;
-import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BackupCommandTest {
   private static final String SNAPSHOT = "/v1/raft/snapshot";
 
-  @RegisterExtension private static final SharedCluster otherCluster = new SharedCluster(0);
+  @RegisterExtension private static final TestCluster otherCluster = new TestCluster(0);
   @TempDir private Path directory;
   @RegisterExtension private final FakeAdminHttp master = new FakeAdminHttp();
 

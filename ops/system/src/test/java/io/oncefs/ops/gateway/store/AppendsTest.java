@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.codahale.metrics.Counter;
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.gateway.store.S3Error.Code;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.runtime.real.SystemEntropy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.function.Executable;
 /** Two gateways that share nothing but the cluster append each request once. */
 @Tag("long")
 class AppendsTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(2);
 
   private final Appends one = new Appends(new SystemEntropy(), new Counter());
   private final Appends other = new Appends(new SystemEntropy(), new Counter());

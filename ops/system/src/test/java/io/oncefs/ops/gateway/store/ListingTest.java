@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotADirectory;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A listing equals what a sorted set of the same keys gives, from every position. */
 @Tag("long")
 class ListingTest {
-  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(2);
 
   /** Characters on both sides of the slash, and two that UTF-16 sorts differently from UTF-8. */
   private static final List<String> LETTERS = List.of(" ", "-", ".", "0", "a", "\ue000", "😀");

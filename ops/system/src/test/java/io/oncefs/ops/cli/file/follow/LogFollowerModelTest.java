@@ -3,12 +3,12 @@ package io.oncefs.ops.cli.file.follow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.Output;
 import io.oncefs.ops.cli.file.follow.RotatedLog.Compress;
 import io.oncefs.ops.cli.file.follow.RotatedLog.Mode;
 import io.oncefs.ops.cli.file.follow.RotatedLog.Setup;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * times, also while the follower is down. The lines go to a real cluster.
  */
 class LogFollowerModelTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   private static final int SEEDS = Integer.getInteger("oncefs.test.follow.seeds", 10);
   private static final int STEPS = 30;

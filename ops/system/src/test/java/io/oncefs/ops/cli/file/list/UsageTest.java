@@ -3,15 +3,15 @@ package io.oncefs.ops.cli.file.list;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.testbed.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class UsageTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(1);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(1);
 
   /** A breadth-first walk would hold a whole level, which may have millions of paths. */
   @Test

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.Limits;
-import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what an upload reports about its target when the process is asked to stop. */
 class TemporaryUploadTest {
-  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+  @RegisterExtension private static final TestCluster cluster = new TestCluster(2);
 
   private final OnceFs fs = cluster.fs();
   private final List<String> messages = new ArrayList<>();

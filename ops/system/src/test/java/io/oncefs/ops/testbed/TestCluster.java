@@ -1,4 +1,4 @@
-package io.oncefs.ops.cli;
+package io.oncefs.ops.testbed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.tables.DurableFiles;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.config.ClusterFile;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A cluster in this process, with one master, that the tests of a class share. */
-public final class SharedCluster implements BeforeAllCallback, AfterAllCallback {
+public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   private final int chunkservers;
   private Path directory;
   private LocalCluster servers;
@@ -31,7 +32,7 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
    *
    * @param chunkservers how many to start; two are enough to append
    */
-  public SharedCluster(int chunkservers) {
+  public TestCluster(int chunkservers) {
     this.chunkservers = chunkservers;
   }
 

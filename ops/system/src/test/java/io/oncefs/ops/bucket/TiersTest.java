@@ -18,6 +18,7 @@ import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -95,7 +96,7 @@ class TiersTest {
             "oncefs.master.defaults.chunk-size",
             "1 MiB");
     try (LocalCluster started =
-            LocalCluster.start(new DeploymentHome(directory.resolve("home")), 1, 3, settings);
+            TestCluster.start(new DeploymentHome(directory.resolve("home")), 1, 3, settings);
         OnceFs fs = OnceFs.connect(started.masters())) {
       cluster = started;
       defineTier(credentials);

@@ -14,6 +14,7 @@ import io.oncefs.ops.daemon.ChunkStores;
 import io.oncefs.ops.daemon.RunningChunkserver;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.view.ReadinessCheck;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ public final class DiskCluster implements AutoCloseable {
   public DiskCluster(Path directory) throws Exception {
     home = new DeploymentHome(directory);
     masters =
-        LocalCluster.start(
+        TestCluster.start(
             home,
             3,
             0,

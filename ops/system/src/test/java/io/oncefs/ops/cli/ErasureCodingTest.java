@@ -14,6 +14,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,7 +81,7 @@ class ErasureCodingTest {
   @Test
   void aLogIsCodedSurvivesTwoLossesAndComesBack() throws Exception {
     Map<String, String> settings = Map.of("oncefs.master.defaults.chunk-size", "1 MiB");
-    try (LocalCluster started = LocalCluster.start(new DeploymentHome(directory), 1, 5, settings);
+    try (LocalCluster started = TestCluster.start(new DeploymentHome(directory), 1, 5, settings);
         OnceFs fs = OnceFs.connect(started.masters())) {
       cluster = started;
       fs.create(LOG);

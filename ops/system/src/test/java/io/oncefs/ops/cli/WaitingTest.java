@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ class WaitingTest {
 
   @Test
   void reportsTheWaitAndThenSucceeds() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(new DeploymentHome(directory), 1, 0)) {
+    try (LocalCluster cluster = TestCluster.start(new DeploymentHome(directory), 1, 0)) {
       cluster.killMaster(0);
       List<String> line = List.of("ls", "/", "-m", cluster.masters(), LONG_TIMEOUT);
       Process waiting = new ProcessBuilder(JavaCommand.sameClassPath("64m", line)).start();

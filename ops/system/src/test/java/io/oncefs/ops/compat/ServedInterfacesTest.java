@@ -21,6 +21,7 @@ import io.oncefs.ops.http.metrics.MetricDescriptions;
 import io.oncefs.ops.http.metrics.PrometheusFamilies;
 import io.oncefs.ops.s3.Gateway;
 import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.wire.security.Credentials;
@@ -90,7 +91,7 @@ class ServedInterfacesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = LocalCluster.start(new DeploymentHome(directory.resolve("cluster")), 3, 3);
+    cluster = TestCluster.start(new DeploymentHome(directory.resolve("cluster")), 3, 3);
     local = Files.writeString(directory.resolve("local"), "line\n").toString();
     run("append /log LOCAL --writer w --sequence 1");
     run("cat /log");

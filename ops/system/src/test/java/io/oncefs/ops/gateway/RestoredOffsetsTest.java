@@ -16,6 +16,7 @@ import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.ops.s3.Gateway;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.net.http.HttpResponse;
@@ -38,7 +39,7 @@ class RestoredOffsetsTest {
   @Test
   void whatWasHandedOutForLostBytesIsRefused() throws Exception {
     DeploymentHome home = new DeploymentHome(directory.resolve("home"));
-    try (LocalCluster cluster = LocalCluster.start(home, 1, 2);
+    try (LocalCluster cluster = TestCluster.start(home, 1, 2);
         OnceFs fs = OnceFs.connect(cluster.masters());
         Gateway gateway = SdkClients.startGateway(cluster.masters(), TlsSettings.PLAINTEXT)) {
       AccessKey key = new AccessKeys(fs).create("alice", List.of());

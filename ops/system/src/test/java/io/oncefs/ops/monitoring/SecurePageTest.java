@@ -10,6 +10,7 @@ import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ class SecurePageTest {
   void theFileBrowserShowsOnlyWhatTheUserMayList() throws Exception {
     DeploymentHome home = new DeploymentHome(directory.resolve("cluster"));
     DeploymentTls.create(home, "test", List.of());
-    try (LocalCluster cluster = LocalCluster.start(home, 1, 2);
+    try (LocalCluster cluster = TestCluster.start(home, 1, 2);
         Browser browser = new Browser(directory)) {
       run(home, "mkdir -p /alice/notes /bob/secret");
       run(home, "chown alice:dev /alice");

@@ -14,11 +14,9 @@ import io.oncefs.client.PermissionDenied;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.common.config.TlsSettings;
-import io.oncefs.master.tables.DurableFiles;
-import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
-import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.pki.PkiDirectory;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkRequest;
@@ -46,22 +44,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.function.Executable;
 import org.slf4j.LoggerFactory;
 
 /** A secure cluster in this process, with its CA, that the tests of a class share. */
-public final class SecureCluster implements BeforeAllCallback, AfterAllCallback {
+public final class SecureCluster extends TestCluster {
   static final String NAME = "test";
   static final long WAIT_SECONDS = 60;
 
   final Queue<String> audit = new ConcurrentLinkedQueue<>();
 
-  private final int masters;
-  private final int chunkservers;
-  private final Map<String, String> settings;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final AppenderBase<ILoggingEvent> recorder =
       new AppenderBase<>() {
@@ -71,15 +64,10 @@ public final class SecureCluster implements BeforeAllCallback, AfterAllCallback 
         }
       };
 
-  public DeploymentHome home;
   PkiDirectory pki;
-  public LocalCluster servers;
-  public OnceFs admin;
 
   public SecureCluster(int masters, int chunkservers, Map<String, String> settings) {
-    this.masters = masters;
-    this.chunkservers = chunkservers;
-    this.settings = settings;
+    super(masters, chunkservers, settings);
   }
 
   private static Logger auditLogger() {
@@ -87,16 +75,13 @@ public final class SecureCluster implements BeforeAllCallback, AfterAllCallback 
   }
 
   @Override
-  public void beforeAll(ExtensionContext tests) throws Exception {
+  protected void prepare() throws IOException {
     recorder.start();
     auditLogger().setLevel(Level.INFO);
     auditLogger().setAdditive(false);
     auditLogger().addAppender(recorder);
-    home = new DeploymentHome(Files.createTempDirectory("secure"));
     DeploymentTls.create(home, NAME, List.of());
     pki = new PkiDirectory(DeploymentTls.pki(home));
-    servers = LocalCluster.start(home, masters, chunkservers, settings);
-    admin = connect(adminDirectory());
   }
 
   @Override
@@ -104,9 +89,8 @@ public final class SecureCluster implements BeforeAllCallback, AfterAllCallback 
     for (AutoCloseable each : opened) {
       each.close();
     }
-    servers.close();
+    super.afterAll(tests);
     auditLogger().detachAppender(recorder);
-    DurableFiles.deleteTree(home.directory());
   }
 
   public <T extends AutoCloseable> T keep(T closeable) {

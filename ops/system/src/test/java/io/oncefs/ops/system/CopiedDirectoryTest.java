@@ -11,6 +11,7 @@ import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.daemon.RunningChunkserver;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.runtime.real.HaltOnFault;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,10 +35,10 @@ class CopiedDirectoryTest {
   void theMastersRejectACopyAndItDoesNotStartAgain() throws Exception {
     DeploymentHome home = new DeploymentHome(directory.resolve("cluster"));
     Path copy = directory.resolve("copy");
-    LocalCluster.start(home, 1, 1).close();
+    TestCluster.start(home, 1, 1).close();
     copy(home.data(home.chunkservers().get(0)), copy);
-    LocalCluster.start(home, 1, 1).close();
-    try (LocalCluster cluster = LocalCluster.start(home, 1, 1)) {
+    TestCluster.start(home, 1, 1).close();
+    try (LocalCluster cluster = TestCluster.start(home, 1, 1)) {
       ChunkConfig config = config(home, copy);
       CompletableFuture<String> rejection = new CompletableFuture<>();
       try (RunningChunkserver started =

@@ -12,6 +12,7 @@ import io.oncefs.client.Unavailable;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -37,7 +38,7 @@ class FullClusterTest {
   @Test
   void appendsResumeAfterTheTrashIsEmptied() throws Exception {
     try (LocalCluster cluster =
-            LocalCluster.start(new DeploymentHome(directory), 1, 2, SMALL_DISKS);
+            TestCluster.start(new DeploymentHome(directory), 1, 2, SMALL_DISKS);
         OnceFs fs =
             OnceFs.builder(cluster.masters()).deliveryTimeout(Duration.ofSeconds(4)).connect()) {
       fs.create("/old/f", SMALL_CHUNKS);

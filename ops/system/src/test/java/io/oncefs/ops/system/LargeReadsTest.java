@@ -15,6 +15,7 @@ import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.daemon.ChunkStores;
 import io.oncefs.ops.daemon.RunningChunkserver;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.runtime.real.HaltOnFault;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -39,7 +40,7 @@ class LargeReadsTest {
     byte[] content = new byte[20 << 20];
     new Random(21).nextBytes(content);
     List<Integer> ports = new ArrayList<>();
-    try (LocalCluster cluster = LocalCluster.start(new DeploymentHome(directory), 1, 2);
+    try (LocalCluster cluster = TestCluster.start(new DeploymentHome(directory), 1, 2);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       try (Appender appender = fs.appender("/large").open()) {
         for (int from = 0; from < content.length; from += 1 << 20) {
@@ -56,7 +57,7 @@ class LargeReadsTest {
     }
     try (ServerSocket one = new ServerSocket(ports.get(0), 9, InetAddress.getLoopbackAddress());
         ServerSocket other = new ServerSocket(ports.get(1), 9, InetAddress.getLoopbackAddress());
-        LocalCluster cluster = LocalCluster.start(new DeploymentHome(directory), 1, 2);
+        LocalCluster cluster = TestCluster.start(new DeploymentHome(directory), 1, 2);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       assertContent(fs, content);
       assertTrue(one.isBound() && other.isBound());

@@ -21,6 +21,7 @@ import io.oncefs.ops.history.Attempt;
 import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.ops.history.NumberedAppends;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.security.Credentials;
@@ -52,7 +53,7 @@ class LocalClusterTest {
 
   @BeforeAll
   void start() throws Exception {
-    cluster = LocalCluster.start(new DeploymentHome(directory), 3, 3);
+    cluster = TestCluster.start(new DeploymentHome(directory), 3, 3);
     fs = OnceFs.connect(cluster.masters());
   }
 
@@ -184,7 +185,7 @@ class LocalClusterTest {
     fs.append("/kept", "kept".getBytes(UTF_8));
     fs.close();
     cluster.close();
-    cluster = LocalCluster.start(new DeploymentHome(directory), 3, 3);
+    cluster = TestCluster.start(new DeploymentHome(directory), 3, 3);
     fs = OnceFs.connect(cluster.masters());
     assertEquals("kept", new String(read("/kept"), UTF_8));
     fs.append("/kept", " on".getBytes(UTF_8));

@@ -10,6 +10,7 @@ import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.runtime.real.Threads;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -63,7 +64,7 @@ class LogrotateTest {
   }
 
   private void start() throws Exception {
-    cluster = LocalCluster.start(new DeploymentHome(directory.resolve("cluster")), 1, 2);
+    cluster = TestCluster.start(new DeploymentHome(directory.resolve("cluster")), 1, 2);
     log = Files.createDirectories(directory.resolve("logs")).resolve("app.log");
     Files.createFile(log);
     shipOnce();
@@ -149,7 +150,7 @@ class LogrotateTest {
         outages++;
         cluster.close();
         Threads.pause(Duration.ofMillis(faults.nextInt(4_000)));
-        cluster = LocalCluster.start(new DeploymentHome(directory.resolve("cluster")), 1, 2);
+        cluster = TestCluster.start(new DeploymentHome(directory.resolve("cluster")), 1, 2);
         Threads.pause(Duration.ofMillis(faults.nextInt(6_000)));
       }
       shipper.destroyForcibly().waitFor();

@@ -9,6 +9,7 @@ import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class LostChunkserversTest {
   @Test
   void reportsUnknownLengthsAsUnknown() throws Exception {
     DeploymentHome home = new DeploymentHome(directory);
-    try (LocalCluster cluster = LocalCluster.start(home, 1, 2);
+    try (LocalCluster cluster = TestCluster.start(home, 1, 2);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       fs.append("/open", "text".getBytes(UTF_8));
       fs.append("/other", "text".getBytes(UTF_8));
@@ -30,7 +31,7 @@ class LostChunkserversTest {
     for (String each : home.chunkservers()) {
       DurableFiles.deleteTree(home.data(each));
     }
-    try (LocalCluster cluster = LocalCluster.start(home, 1, 2)) {
+    try (LocalCluster cluster = TestCluster.start(home, 1, 2)) {
       CommandResult list =
           CommandResult.run("ls", "/", "-o", "plain", "--masters", cluster.masters());
       assertEquals(0, list.exit(), list.err());

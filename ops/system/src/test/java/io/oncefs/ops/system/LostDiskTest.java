@@ -13,6 +13,7 @@ import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.daemon.ChunkStores;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ class LostDiskTest {
     new Random(7).nextBytes(content);
     DeploymentHome home = new DeploymentHome(directory);
     Path disk;
-    try (LocalCluster cluster = LocalCluster.start(home, 3, 4)) {
+    try (LocalCluster cluster = TestCluster.start(home, 3, 4)) {
       try (OnceFs fs = OnceFs.connect(cluster.masters())) {
         fs.create("/f", SMALL_CHUNKS);
         try (Appender appender = fs.appender("/f").writer("me").open()) {
@@ -71,7 +72,7 @@ class LostDiskTest {
     }
     wipe(disk);
     ChunkStores.format(disk, ClusterFile.read(home.configuration()).cluster());
-    try (LocalCluster cluster = LocalCluster.start(home, 3, 4);
+    try (LocalCluster cluster = TestCluster.start(home, 3, 4);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       CommandResult repaired = oncefs(cluster, "fsck", "--repair", "--timeout", "90", "/");
       assertEquals(0, repaired.exit(), repaired::toString);

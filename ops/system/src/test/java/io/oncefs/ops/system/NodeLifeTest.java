@@ -16,6 +16,7 @@ import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.daemon.ChunkStores;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,7 +82,7 @@ class NodeLifeTest {
     new Random(11).nextBytes(content);
     DeploymentHome home = new DeploymentHome(directory);
     String old;
-    try (LocalCluster cluster = LocalCluster.start(home, 3, 3, SMALL_DISKS);
+    try (LocalCluster cluster = TestCluster.start(home, 3, 3, SMALL_DISKS);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       fs.create("/f", SMALL_CHUNKS);
       try (Appender appender = fs.appender("/f").writer("me").open()) {
@@ -94,7 +95,7 @@ class NodeLifeTest {
     }
     String added = "127.0.0.1:" + new Ports().freeRange(PORTS);
     ChunkStores.format(home.chunkserver(added), ClusterFile.read(home.configuration()).cluster());
-    try (LocalCluster cluster = LocalCluster.start(home, 3, 4, SMALL_DISKS);
+    try (LocalCluster cluster = TestCluster.start(home, 3, 4, SMALL_DISKS);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       await()
           .atMost(TIMEOUT)

@@ -7,52 +7,93 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.ops.cli.CommandResult;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.config.ClusterFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A cluster in this process, with one master, that the tests of a class share. */
-public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
+/**
+ * Starts the clusters that run in a test's own process. As a static extension, it is one cluster
+ * that the tests of a class share. A test that stops or restarts servers calls {@link #start}.
+ *
+ * <p>Classes do not share a cluster. Starting one takes about half a second of CPU time, and many
+ * tests look at the whole cluster: its trash, its health or its metrics.
+ */
+public class TestCluster implements BeforeAllCallback, AfterAllCallback {
+  /** A chunkserver writes a quarter of its reserve as ballast when it starts. */
+  private static final Map<String, String> SMALL = Map.of("oncefs.chunkserver.reserve", "4MiB");
+
+  private final int masters;
   private final int chunkservers;
-  private Path directory;
-  private LocalCluster servers;
-  private OnceFs fs;
+  private final Map<String, String> settings;
+  public DeploymentHome home;
+  public LocalCluster servers;
+
+  /** A client with the administrator's credentials, if the cluster has any. */
+  public OnceFs admin;
 
   /**
-   * Describes a cluster that starts before the first test.
+   * Describes a cluster with one master, which starts before the first test.
    *
    * @param chunkservers how many to start; two are enough to append
    */
   public TestCluster(int chunkservers) {
-    this.chunkservers = chunkservers;
+    this(1, chunkservers, Map.of());
   }
+
+  /** Describes a cluster with settings that override the defaults. */
+  public TestCluster(int masters, int chunkservers, Map<String, String> settings) {
+    this.masters = masters;
+    this.chunkservers = chunkservers;
+    this.settings = settings;
+  }
+
+  /** Starts a cluster that the caller closes, or restarts the one in this directory. */
+  public static LocalCluster start(DeploymentHome home, int masters, int chunkservers)
+      throws IOException, InterruptedException, TimedOut {
+    return start(home, masters, chunkservers, Map.of());
+  }
+
+  /** Like the other method, with settings that override the defaults. */
+  public static LocalCluster start(
+      DeploymentHome home, int masters, int chunkservers, Map<String, String> settings)
+      throws IOException, InterruptedException, TimedOut {
+    Map<String, String> all = new HashMap<>(SMALL);
+    all.putAll(settings);
+    return LocalCluster.start(home, masters, chunkservers, all);
+  }
+
+  /** Prepares the empty directory, before the servers start. */
+  protected void prepare() throws IOException {}
 
   @Override
   public void beforeAll(ExtensionContext tests) throws Exception {
-    directory = Files.createTempDirectory("cluster");
-    servers = LocalCluster.start(new DeploymentHome(directory), 1, chunkservers);
-    fs = OnceFs.connect(masters());
+    home = new DeploymentHome(Files.createTempDirectory("cluster"));
+    prepare();
+    servers = start(home, masters, chunkservers, settings);
+    admin = servers.connect();
   }
 
   @Override
   public void afterAll(ExtensionContext tests) throws Exception {
-    fs.close();
+    admin.close();
     servers.close();
-    DurableFiles.deleteTree(directory);
+    DurableFiles.deleteTree(home.directory());
   }
 
   /** Returns a client of the cluster. */
   public OnceFs fs() {
-    return fs;
+    return admin;
   }
 
   /** Returns the value for {@code --masters}. */
@@ -61,7 +102,7 @@ public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   }
 
   public ClusterId id() throws IOException {
-    return ClusterFile.read(new DeploymentHome(directory).configuration()).cluster();
+    return ClusterFile.read(home.configuration()).cluster();
   }
 
   /** Returns the servers, the master first. */
@@ -78,12 +119,12 @@ public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
 
   /** Appends text to a file. */
   public void write(String path, String text) throws IOException {
-    fs.append(path, text.getBytes(UTF_8));
+    admin.append(path, text.getBytes(UTF_8));
   }
 
   /** Returns the content of a file as text. */
   public String read(String path) throws IOException {
-    try (InputStream in = fs.open(path)) {
+    try (InputStream in = admin.open(path)) {
       return new String(in.readAllBytes(), UTF_8);
     }
   }

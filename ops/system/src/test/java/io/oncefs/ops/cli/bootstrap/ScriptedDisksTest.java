@@ -9,6 +9,7 @@ import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.daemon.ChunkStores;
+import io.oncefs.ops.testbed.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -52,7 +53,7 @@ class ScriptedDisksTest {
   @Test
   void theScriptsTreatAllDisksAsOneChunkserver() throws Exception {
     DeploymentHome home = new DeploymentHome(directory.resolve("home"));
-    try (LocalCluster masters = LocalCluster.start(home, 1, 0)) {
+    try (LocalCluster masters = TestCluster.start(home, 1, 0)) {
       masters.leader();
       Path second = directory.resolve("second");
       Path unformatted = Files.createDirectory(directory.resolve("unformatted"));

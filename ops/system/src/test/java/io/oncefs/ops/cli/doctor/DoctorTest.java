@@ -17,6 +17,7 @@ import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.Page;
 import io.oncefs.ops.pki.PkiDirectory;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -55,7 +56,7 @@ class DoctorTest {
   void checksEveryServerAndTheDirectoriesBesideTheConfiguration() throws Exception {
     DeploymentHome home = new DeploymentHome(directory);
     DeploymentTls.create(home, "test", List.of());
-    try (LocalCluster cluster = LocalCluster.start(home, 1, 2)) {
+    try (LocalCluster cluster = TestCluster.start(home, 1, 2)) {
       String[] doctor = {"doctor", "--config", home.configuration().toString(), "-o", "json"};
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))

@@ -8,6 +8,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class WatchCommandTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = LocalCluster.start(new DeploymentHome(directory.resolve("home")), 1, 1);
+    cluster = TestCluster.start(new DeploymentHome(directory.resolve("home")), 1, 1);
     fs = OnceFs.connect(cluster.masters());
   }
 

@@ -30,6 +30,14 @@ class StreamClientsTest {
               .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
           "oncefs/streams-javascript");
 
+  /**
+   * Matches the conformance tests that leave a request less than a second, which a busy machine can
+   * miss. Only these are retried.
+   */
+  private static final String SHORT_DEADLINES =
+      "nosniff on (SSE|long-poll)|TTL (expires|on|renewal)|Expires-At (passes|on)|expire"
+          + " (fork|source)";
+
   /** These expect a deleted source to linger while it has forks. */
   private static final Set<String> SOFT_DELETION =
       Set.of(
@@ -107,11 +115,11 @@ class StreamClientsTest {
 
   @Test
   void theConformanceSuitePassesExceptForSoftDeletion() throws Exception {
-    // Some tests allow a request only half a second, which a busy machine can miss.
+    String vitest =
+        "node_modules/.bin/vitest run --no-cache --reporter=tap-flat --testTimeout=60000";
     String report =
-        shell(
-            "node_modules/.bin/vitest run --no-cache --reporter=tap-flat --testTimeout=60000"
-                + " --retry=5 || true");
+        shell("%s -t '^(?!.*(%s))' || true".formatted(vitest, SHORT_DEADLINES))
+            + shell("%s -t '%s' --retry=5 || true".formatted(vitest, SHORT_DEADLINES));
     List<String> passed =
         report.lines().filter(line -> line.startsWith("ok ") && !line.contains("# SKIP")).toList();
     Set<String> failed =

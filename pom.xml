@@ -91,6 +91,9 @@
     <!-- Whether to skip what only a release needs: the shaded client, sources, Javadoc and the archive. -->
     <release.skip>false</release.skip>
 
+    <!-- Some modules configure this linter, which would otherwise run it without the profile "lint". -->
+    <forbiddenapis.skip>true</forbiddenapis.skip>
+
     <license.report>${maven.multiModuleProjectDirectory}/ops/system/src/test/java/io/oncefs/ops/release/LicenseReport.java</license.report>
 
     <!-- JUnit tags that do not run. The profiles "long" and "full" change it. -->
@@ -400,41 +403,7 @@
           <version>3.14.1</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
-            <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${errorprone.off} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.oncefs -XepOpt:NullAway:CustomContractAnnotations=io.oncefs.common.Contract</arg>
-            </compilerArgs>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-serial</arg>
-                  <arg>-Werror</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne ${errorprone.off} -Xep:NullAway:OFF</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -730,14 +699,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-      </plugin>
     </plugins>
   </build>
 
@@ -771,36 +732,76 @@
       </modules>
     </profile>
     <profile>
-      <!-- For quick iteration: compiles and tests, but skips the static checks. It has its own output directory,
-         because a later full build would otherwise find everything compiled and check nothing. -->
-      <id>quick</id>
+      <!-- Adds the linters: Spotless, Error Prone, NullAway, the compiler's warnings and the forbidden APIs. Use it with
+         `clean`, because classes that are already compiled are not checked. -->
+      <id>lint</id>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-        <release.skip>true</release.skip>
+        <forbiddenapis.skip>false</forbiddenapis.skip>
       </properties>
       <build>
-        <directory>${project.basedir}/target/quick</directory>
         <pluginManagement>
           <plugins>
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <showWarnings>false</showWarnings>
-                <annotationProcessorPaths combine.self="override"/>
-                <compilerArgs combine.self="override"/>
+                <showWarnings>true</showWarnings>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+                <compilerArgs>
+                  <arg>-Xlint:all,-processing,-serial</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne ${errorprone.off} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.oncefs -XepOpt:NullAway:CustomContractAnnotations=io.oncefs.common.Contract</arg>
+                </compilerArgs>
               </configuration>
               <executions>
                 <execution>
                   <id>default-testCompile</id>
                   <configuration>
-                    <compilerArgs combine.self="override"/>
+                    <compilerArgs combine.self="override">
+                      <arg>-Xlint:all,-processing,-serial</arg>
+                      <arg>-Werror</arg>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.off} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
                   </configuration>
                 </execution>
               </executions>
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For quick iteration: skips what only a release needs. The launcher uses it, with its own output directory. -->
+      <id>quick</id>
+      <properties>
+        <release.skip>true</release.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/quick</directory>
       </build>
     </profile>
   </profiles>

@@ -11,7 +11,7 @@ import io.oncefs.master.ratis.membership.RaftTiming;
 import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
 import io.oncefs.master.security.SecuritySettings;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
-import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.file.FileOptions;
 import java.nio.file.Path;
 import java.util.List;
 

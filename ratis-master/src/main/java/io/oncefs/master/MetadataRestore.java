@@ -16,7 +16,7 @@ import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.TableStoreException;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
-import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.nio.file.Files;

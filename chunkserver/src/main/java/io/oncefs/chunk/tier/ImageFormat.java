@@ -3,9 +3,9 @@ package io.oncefs.chunk.tier;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.ImageFooter;
-import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.tier.ImageFooter;
+import io.oncefs.protocol.tier.ImageId;
 import java.nio.ByteBuffer;
 
 /**

@@ -2,7 +2,7 @@ package io.oncefs.chunk.tier;
 
 import io.oncefs.common.Checks;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

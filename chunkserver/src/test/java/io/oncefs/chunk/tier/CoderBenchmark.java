@@ -1,7 +1,7 @@
 package io.oncefs.chunk.tier;
 
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;

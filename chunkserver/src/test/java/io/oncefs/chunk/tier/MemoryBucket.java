@@ -1,7 +1,7 @@
 package io.oncefs.chunk.tier;
 
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;

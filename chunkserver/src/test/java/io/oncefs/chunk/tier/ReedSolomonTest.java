@@ -3,7 +3,7 @@ package io.oncefs.chunk.tier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class ReedSolomonTest {
   @ParameterizedTest
-  @FieldSource("io.oncefs.protocol.ErasureCode#ALL")
+  @FieldSource("io.oncefs.protocol.tier.ErasureCode#ALL")
   void theParityEqualsHadoops(ErasureCode code) throws IOException {
     SplittableRandom random = new SplittableRandom(code.data());
     for (int length : new int[] {1, 7, 8, 9, 2_047, 2_048, 2_049, 100_003}) {

@@ -21,12 +21,12 @@ import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.StoreFragment;
-import io.oncefs.protocol.ErasureCode;
 import io.oncefs.protocol.FragmentLocation;
-import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.ReplicaLocation;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.Tier;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.ByteArrayOutputStream;
@@ -151,7 +151,7 @@ class StripeTest {
   }
 
   @ParameterizedTest
-  @FieldSource("io.oncefs.protocol.ErasureCode#ALL")
+  @FieldSource("io.oncefs.protocol.tier.ErasureCode#ALL")
   void everyToleratedLossIsDecodedAndRebuilt(ErasureCode code) throws Exception {
     encode(code);
     for (int lost : patterns(0, code.parity()).toArray()) {
@@ -168,7 +168,7 @@ class StripeTest {
   }
 
   @ParameterizedTest
-  @FieldSource("io.oncefs.protocol.ErasureCode#ALL")
+  @FieldSource("io.oncefs.protocol.tier.ErasureCode#ALL")
   void oneMoreLossIsAnErrorThatSaysWhetherItIsPermanent(ErasureCode code) throws Exception {
     encode(code);
     for (int lost : patterns(code.parity() + 1, code.parity() + 1).toArray()) {

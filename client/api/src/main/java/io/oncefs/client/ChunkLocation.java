@@ -1,6 +1,6 @@
 package io.oncefs.client;
 
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.oncefs.client;
 
-import io.oncefs.protocol.Revisions;
+import io.oncefs.protocol.file.Revisions;
 import org.jspecify.annotations.Nullable;
 
 /**

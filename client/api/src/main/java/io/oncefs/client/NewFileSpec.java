@@ -1,6 +1,6 @@
 package io.oncefs.client;
 
-import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileProperties.Attribute;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

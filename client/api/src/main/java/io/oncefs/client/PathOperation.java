@@ -1,6 +1,6 @@
 package io.oncefs.client;
 
-import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.file.FileStatus;
 
 /**
  * Runs an operation on the file at a path. The operation uses the file's id, and the file may be

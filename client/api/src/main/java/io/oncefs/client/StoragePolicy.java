@@ -1,7 +1,7 @@
 package io.oncefs.client;
 
-import io.oncefs.protocol.ErasureCode;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.Tier;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -3,10 +3,10 @@ package io.oncefs.client;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.ChunkInfo;
-import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.protocol.file.FileStatus;
 import java.util.concurrent.TimeUnit;
 
 /** Seals the open tail of a file that needs no further appends. */

@@ -1,8 +1,8 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
-import io.oncefs.protocol.FileStatus;
-import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.runtime.Entropy;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.MeasuredTally;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.Tally;
+import io.oncefs.protocol.file.Tally;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,9 +2,9 @@ package io.oncefs.client;
 
 import io.oncefs.client.core.FeedReader;
 import io.oncefs.client.session.ClusterSession;
-import io.oncefs.protocol.FeedEvent;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.runtime.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -6,6 +6,7 @@ import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.tier.ImageId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

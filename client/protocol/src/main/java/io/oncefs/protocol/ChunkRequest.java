@@ -11,6 +11,8 @@ import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.Tier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,9 +4,13 @@ import static io.oncefs.protocol.CallContext.Role.CLIENT;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.FileProperties.Attribute;
-import io.oncefs.protocol.FileProperties.Quota;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileProperties;
+import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileProperties.Quota;
+import io.oncefs.protocol.file.FileProperties.Retention;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

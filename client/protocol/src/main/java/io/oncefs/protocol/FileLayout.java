@@ -1,5 +1,6 @@
 package io.oncefs.protocol;
 
+import io.oncefs.protocol.file.Revisions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

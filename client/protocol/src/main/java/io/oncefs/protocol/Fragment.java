@@ -4,6 +4,8 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,9 @@
 package io.oncefs.protocol;
 
 import io.oncefs.common.Position;
+import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.Tier;
 import java.util.List;
 import java.util.Objects;
 

@@ -14,6 +14,11 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.cluster.AdminState;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.feed.FeedListing;
+import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

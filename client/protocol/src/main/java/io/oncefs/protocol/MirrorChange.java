@@ -2,6 +2,8 @@ package io.oncefs.protocol;
 
 import static io.oncefs.protocol.CallContext.Role.ADMIN;
 
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.List;
 
 /**

@@ -4,6 +4,7 @@ import static io.oncefs.protocol.CallContext.Role.ADMIN;
 import static io.oncefs.protocol.CallContext.Role.CLIENT;
 
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 
 /** A change to the masters' bearer tokens or token keys. */

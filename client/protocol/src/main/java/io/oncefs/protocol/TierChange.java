@@ -2,6 +2,9 @@ package io.oncefs.protocol;
 
 import static io.oncefs.protocol.CallContext.Role.ADMIN;
 
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.tier.Tier;
+
 /** A change to the cluster's tiers. */
 public sealed interface TierChange extends MasterRequest.Change {
   @Override

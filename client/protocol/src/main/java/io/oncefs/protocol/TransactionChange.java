@@ -4,6 +4,7 @@ import static io.oncefs.protocol.CallContext.Role.CLIENT;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

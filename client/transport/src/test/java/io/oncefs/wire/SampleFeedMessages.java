@@ -2,14 +2,14 @@ package io.oncefs.wire;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
-import io.oncefs.protocol.FeedEvent;
-import io.oncefs.protocol.FeedListing;
-import io.oncefs.protocol.FeedPosition;
 import io.oncefs.protocol.FileChange;
-import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.feed.FeedEvent;
+import io.oncefs.protocol.feed.FeedListing;
+import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import java.util.List;
 
 /** Sample messages about change feeds. */

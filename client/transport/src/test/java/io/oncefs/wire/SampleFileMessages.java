@@ -21,18 +21,18 @@ import io.oncefs.protocol.FileChange.Trim;
 import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileLayout.Truncations;
-import io.oncefs.protocol.FileProperties;
-import io.oncefs.protocol.FileProperties.Attribute;
-import io.oncefs.protocol.FileProperties.Quota;
-import io.oncefs.protocol.FileProperties.Retention;
-import io.oncefs.protocol.FileProperties.Usage;
-import io.oncefs.protocol.FileStatus;
-import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
-import io.oncefs.protocol.Revisions;
-import io.oncefs.protocol.Tally;
+import io.oncefs.protocol.file.FileProperties;
+import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileProperties.Quota;
+import io.oncefs.protocol.file.FileProperties.Retention;
+import io.oncefs.protocol.file.FileProperties.Usage;
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.file.FileStatus.Access;
+import io.oncefs.protocol.file.Revisions;
+import io.oncefs.protocol.file.Tally;
 import java.util.List;
 
 /** Samples of the messages about file changes, layouts and properties. */

@@ -15,14 +15,14 @@ import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
-import io.oncefs.protocol.FileOptions;
-import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RecordedResult;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.WriterRow;
 import io.oncefs.protocol.WriterTable;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

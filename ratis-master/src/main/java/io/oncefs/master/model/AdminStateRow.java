@@ -1,6 +1,6 @@
 package io.oncefs.master.model;
 
-import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.cluster.AdminState;
 
 /**
  * Stores the admin state that an operator has set for a chunkserver.

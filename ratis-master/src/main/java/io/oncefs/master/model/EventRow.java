@@ -2,7 +2,7 @@ package io.oncefs.master.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.oncefs.protocol.FeedEvent;
+import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.security.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.oncefs.master.model;
 
 import io.oncefs.common.FileId;
-import io.oncefs.protocol.FeedPosition;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.file.FileProperties.Retention;
 
 /**
  * Stores a change feed.

@@ -2,7 +2,7 @@ package io.oncefs.master.model;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.FileLayout.Truncations;
-import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.file.FileStatus.Access;
 import org.jspecify.annotations.Nullable;
 
 /**

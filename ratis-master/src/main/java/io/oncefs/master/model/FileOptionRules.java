@@ -1,7 +1,7 @@
 package io.oncefs.master.model;
 
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.file.FileOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Defines the rules for a file's options: replication factor, minimum replicas and chunk size. */

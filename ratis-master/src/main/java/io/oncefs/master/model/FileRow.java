@@ -2,8 +2,8 @@ package io.oncefs.master.model;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
-import io.oncefs.protocol.FileOptions;
-import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileStatus.Access;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package io.oncefs.master.model;
 
-import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.tier.ErasureCode;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores where the image of a chunk is, or where it is being uploaded.
  *
- * @param attempt as in {@link io.oncefs.protocol.ImageId}
+ * @param attempt as in {@link io.oncefs.protocol.tier.ImageId}
  * @param bytes the size of the object; 0 during the upload
  * @param damaged whether the last check found the object damaged or missing
  */

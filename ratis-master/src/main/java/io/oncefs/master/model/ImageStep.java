@@ -1,8 +1,8 @@
 package io.oncefs.master.model;
 
 import io.oncefs.common.StoreId;
-import io.oncefs.protocol.ImageId;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.tier.ImageId;
 import java.util.List;
 
 /**

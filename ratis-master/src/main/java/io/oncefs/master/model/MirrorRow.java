@@ -1,9 +1,9 @@
 package io.oncefs.master.model;
 
-import io.oncefs.protocol.MirrorStatus;
-import io.oncefs.protocol.MirrorStatus.Phase;
-import io.oncefs.protocol.MirrorStep;
-import io.oncefs.protocol.MirrorStep.Progress;
+import io.oncefs.protocol.mirror.MirrorStatus;
+import io.oncefs.protocol.mirror.MirrorStatus.Phase;
+import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.MirrorStep.Progress;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,9 +3,9 @@ package io.oncefs.master.model;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.protocol.ChunkInfo;
-import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.file.FileStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.oncefs.master.model;
 
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.file.FileProperties.Retention;
 
 /**
  * The retention that is set on a file or directory.

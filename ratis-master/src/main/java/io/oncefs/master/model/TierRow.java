@@ -1,6 +1,6 @@
 package io.oncefs.master.model;
 
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 
 /**
  * Stores a tier and what it holds.

@@ -1,6 +1,6 @@
 package io.oncefs.master.model;
 
-import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.file.FileProperties.Usage;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

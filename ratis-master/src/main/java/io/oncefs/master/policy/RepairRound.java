@@ -16,7 +16,7 @@ import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairPolicy.Target;
 import io.oncefs.master.tables.Cursor;
-import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.cluster.AdminState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

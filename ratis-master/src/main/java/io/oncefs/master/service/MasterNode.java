@@ -26,7 +26,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.protocol.rpc.MasterService;

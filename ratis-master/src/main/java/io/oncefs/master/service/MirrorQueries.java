@@ -10,7 +10,7 @@ import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MirrorStatus;
+import io.oncefs.protocol.mirror.MirrorStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.oncefs.master.service;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.protocol.MirrorStatus;
+import io.oncefs.protocol.mirror.MirrorStatus;
 import java.util.List;
 
 /**

@@ -5,7 +5,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.model.FileOptionRules;
-import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

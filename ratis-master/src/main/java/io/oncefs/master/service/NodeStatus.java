@@ -5,9 +5,9 @@ import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.policy.RepairSummary;
 import io.oncefs.master.seal.SealStatus;
-import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.cluster.ServerInfo;
 import java.util.List;
 
 /**

@@ -2,9 +2,9 @@ package io.oncefs.master.service;
 
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.seal.SealStatus;
-import io.oncefs.protocol.ServerInfo;
-import io.oncefs.protocol.TierStatus;
 import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.cluster.ServerInfo;
+import io.oncefs.protocol.tier.TierStatus;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;

@@ -24,7 +24,7 @@ import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairPolicy.Target;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.master.tables.TableSpec;
-import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -13,7 +13,7 @@ import io.oncefs.master.core.servers.ServerList;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
-import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.cluster.AdminState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

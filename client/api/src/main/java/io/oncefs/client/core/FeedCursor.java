@@ -1,6 +1,6 @@
 package io.oncefs.client.core;
 
-import io.oncefs.protocol.FeedPosition;
+import io.oncefs.protocol.feed.FeedPosition;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

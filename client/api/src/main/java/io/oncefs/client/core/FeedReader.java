@@ -1,10 +1,10 @@
 package io.oncefs.client.core;
 
-import io.oncefs.protocol.FeedEvent;
-import io.oncefs.protocol.FeedListing;
-import io.oncefs.protocol.FeedPosition;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.feed.FeedEvent;
+import io.oncefs.protocol.feed.FeedListing;
+import io.oncefs.protocol.feed.FeedPosition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

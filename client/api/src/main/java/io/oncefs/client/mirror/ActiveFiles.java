@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MirrorCopy;
-import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.mirror.MirrorCopy;
+import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.oncefs.client.mirror;
 
 import io.oncefs.client.core.FeedCursor;
-import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.mirror.MirrorStep;
 
 /**
  * Decides whether the target has all of the tree at a position of the feed. It has not while

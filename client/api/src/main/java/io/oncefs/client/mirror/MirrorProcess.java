@@ -7,7 +7,7 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.Backoff;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.util.concurrent.CompletableFuture;

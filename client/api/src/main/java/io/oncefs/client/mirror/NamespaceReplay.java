@@ -2,10 +2,10 @@ package io.oncefs.client.mirror;
 
 import io.oncefs.client.core.FeedReader.Delivery;
 import io.oncefs.common.FileId;
-import io.oncefs.protocol.EntryState;
-import io.oncefs.protocol.FeedEvent;
-import io.oncefs.protocol.FeedEvent.Kind;
-import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.feed.FeedEvent;
+import io.oncefs.protocol.feed.FeedEvent.Kind;
+import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

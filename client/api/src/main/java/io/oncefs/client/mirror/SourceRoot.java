@@ -1,12 +1,12 @@
 package io.oncefs.client.mirror;
 
 import io.oncefs.client.core.FeedReader.Delivery;
-import io.oncefs.protocol.EntryState;
-import io.oncefs.protocol.FeedEvent;
-import io.oncefs.protocol.FeedListing;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.feed.FeedEvent;
+import io.oncefs.protocol.feed.FeedListing;
+import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

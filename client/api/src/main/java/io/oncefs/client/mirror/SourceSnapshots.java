@@ -4,9 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.EntryState;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.file.EntryState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

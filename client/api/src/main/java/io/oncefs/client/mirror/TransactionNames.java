@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
-import io.oncefs.protocol.FeedPosition;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MirrorStep;
-import io.oncefs.protocol.NamedCommit;
+import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.feed.NamedCommit;
+import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

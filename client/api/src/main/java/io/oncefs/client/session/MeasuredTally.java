@@ -1,6 +1,6 @@
 package io.oncefs.client.session;
 
-import io.oncefs.protocol.Tally;
+import io.oncefs.protocol.file.Tally;
 import java.util.concurrent.CompletableFuture;
 
 /**

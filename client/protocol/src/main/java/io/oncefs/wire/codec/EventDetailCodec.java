@@ -2,11 +2,11 @@ package io.oncefs.wire.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.oncefs.protocol.EntryState;
-import io.oncefs.protocol.FeedEvent;
-import io.oncefs.protocol.FileOptions;
-import io.oncefs.protocol.FileProperties.Retention;
-import io.oncefs.protocol.NamedCommit;
+import io.oncefs.protocol.feed.FeedEvent;
+import io.oncefs.protocol.feed.NamedCommit;
+import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.security.User;
 import io.oncefs.wire.proto.EntryStateProto;
 import io.oncefs.wire.proto.EventDetailProto;

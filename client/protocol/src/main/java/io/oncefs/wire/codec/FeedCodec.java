@@ -2,11 +2,11 @@ package io.oncefs.wire.codec;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.FeedEvent;
-import io.oncefs.protocol.FeedListing;
-import io.oncefs.protocol.FeedPosition;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.feed.FeedEvent;
+import io.oncefs.protocol.feed.FeedListing;
+import io.oncefs.protocol.feed.FeedPosition;
 import io.oncefs.wire.proto.FeedEntryProto;
 import io.oncefs.wire.proto.FeedEventKindProto;
 import io.oncefs.wire.proto.FeedEventProto;

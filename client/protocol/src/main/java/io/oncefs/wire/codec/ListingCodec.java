@@ -2,11 +2,11 @@ package io.oncefs.wire.codec;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.FileOptions;
-import io.oncefs.protocol.FileStatus;
-import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Page;
-import io.oncefs.protocol.Revisions;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.file.FileStatus.Access;
+import io.oncefs.protocol.file.Revisions;
 import io.oncefs.wire.proto.ListingReply;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package io.oncefs.wire.codec;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.FileProperties.Quota;
-import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.Tally;
+import io.oncefs.protocol.file.FileProperties.Quota;
+import io.oncefs.protocol.file.FileProperties.Usage;
+import io.oncefs.protocol.file.Tally;
 import io.oncefs.wire.proto.CapacityReply;
 import io.oncefs.wire.proto.OpenFileProto;
 import io.oncefs.wire.proto.QuotaEntryProto;

@@ -14,7 +14,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.view.MasterView;
-import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.file.FileStatus;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package io.oncefs.ops.bucket;
 
 import io.oncefs.common.Printable;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.oncefs.chunk.tier.BucketClient.ObjectRefused;
 import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Printable;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.oncefs.ops.http;
 
-import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.storage.rocksdb.disk.StoreProperties;
 import java.io.IOException;
 import java.io.InputStream;

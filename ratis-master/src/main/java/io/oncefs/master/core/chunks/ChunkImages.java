@@ -18,10 +18,10 @@ import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.Table;
-import io.oncefs.protocol.ErasureCode;
-import io.oncefs.protocol.FeatureLevel;
-import io.oncefs.protocol.ImageId;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.Tier;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -14,8 +14,8 @@ import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.UnpublishedChunk;
 import io.oncefs.master.tables.Table;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -12,8 +12,8 @@ import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.tables.Table;
-import io.oncefs.protocol.FileOptions;
-import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileStatus.Access;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -27,8 +27,8 @@ import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.tables.Table;
-import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

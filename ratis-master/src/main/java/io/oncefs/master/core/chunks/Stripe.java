@@ -4,7 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Replica;
-import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.util.List;
 import java.util.function.BiPredicate;
 

@@ -9,8 +9,8 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result.Refused;
-import io.oncefs.protocol.FeatureLevel;
-import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileProperties.Quota;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,10 +11,10 @@ import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.EventRow;
 import io.oncefs.master.model.FeedRow;
 import io.oncefs.master.model.Result;
-import io.oncefs.protocol.FeedPosition;
 import io.oncefs.protocol.FileChange;
-import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import java.util.Objects;
 
 /** Starts and ends change feeds, and deletes their expired events. */

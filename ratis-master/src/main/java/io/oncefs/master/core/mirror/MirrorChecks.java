@@ -3,10 +3,10 @@ package io.oncefs.master.core.mirror;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.model.FilePath;
-import io.oncefs.protocol.EntryState;
 import io.oncefs.protocol.MirrorChange;
-import io.oncefs.protocol.MirrorStep;
-import io.oncefs.protocol.NamedCommit;
+import io.oncefs.protocol.feed.NamedCommit;
+import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

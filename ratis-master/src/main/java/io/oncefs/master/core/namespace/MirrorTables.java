@@ -12,7 +12,7 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
-import io.oncefs.protocol.MirrorStatus;
+import io.oncefs.protocol.mirror.MirrorStatus;
 
 /** Defines the tables of mirrors, on their target cluster. */
 public final class MirrorTables {

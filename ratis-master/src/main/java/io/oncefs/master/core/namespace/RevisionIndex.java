@@ -4,9 +4,9 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FileRow;
-import io.oncefs.protocol.FeatureLevel;
-import io.oncefs.protocol.FileStatus;
-import io.oncefs.protocol.Revisions;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.file.Revisions;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.UsageRow;
 import io.oncefs.master.tables.Table;
-import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.file.FileProperties.Usage;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -8,9 +8,9 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.CreateFile;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

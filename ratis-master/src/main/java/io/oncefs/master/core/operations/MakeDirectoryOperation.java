@@ -7,9 +7,9 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.MakeDirectory;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 
 /** Creates a directory and, if asked, the directories above it. */

@@ -2,8 +2,8 @@ package io.oncefs.master.core.operations;
 
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterRequest.Change;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

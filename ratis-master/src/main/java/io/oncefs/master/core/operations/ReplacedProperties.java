@@ -7,8 +7,8 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.RetentionRow;
-import io.oncefs.protocol.FeatureLevel;
-import io.oncefs.protocol.FileProperties.Policy;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileProperties.Policy;
 
 /** Passes the properties that protect a file's bytes on to the file that replaces it. */
 final class ReplacedProperties {

@@ -6,9 +6,9 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FileChange.SetFeed;
-import io.oncefs.protocol.FileOptions;
-import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import org.jspecify.annotations.Nullable;
 
 /** Enables or disables the change feed of a directory. */

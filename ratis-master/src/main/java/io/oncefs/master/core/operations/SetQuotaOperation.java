@@ -6,8 +6,8 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FileChange.SetQuota;
-import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.file.FileProperties.Quota;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,7 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FileChange.SetReplication;
-import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -5,9 +5,9 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange.SetRetention;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.security.User;
 import org.jspecify.annotations.Nullable;
 

@@ -7,8 +7,8 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FileChange.Truncate;
-import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.file.FileStatus.Access;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

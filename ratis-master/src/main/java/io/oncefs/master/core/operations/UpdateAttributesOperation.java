@@ -6,7 +6,7 @@ import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FileChange.Condition;
 import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.UpdateAttributes;
-import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileProperties.Attribute;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
-import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.cluster.FeatureLevel;
 
 /** Stores counters in the replicated state, so that all masters allocate the same ids. */
 public final class Counters {

@@ -10,8 +10,8 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.tables.Table;
-import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.cluster.AdminState;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,8 +10,8 @@ import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.master.tables.TableSpec;
-import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.cluster.AdminState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.protocol.Fragment;
-import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.tier.ImageId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

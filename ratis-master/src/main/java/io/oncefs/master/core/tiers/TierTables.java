@@ -8,7 +8,7 @@ import io.oncefs.master.model.ImageRow;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
-import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.tier.ImageId;
 
 /** Defines the tables of tiers and images. */
 public final class TierTables {

@@ -12,9 +12,9 @@ import io.oncefs.master.tables.KeyCodec;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
-import io.oncefs.protocol.NamedCommit;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
+import io.oncefs.protocol.feed.NamedCommit;
 import java.util.Map;
 import java.util.Objects;
 

@@ -15,7 +15,7 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.tables.Rows;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

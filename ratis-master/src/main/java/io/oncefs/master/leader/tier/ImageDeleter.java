@@ -7,8 +7,8 @@ import io.oncefs.master.model.ImageStep.Kind;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest.DeleteImages;
-import io.oncefs.protocol.ImageId;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.Tier;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

@@ -14,7 +14,7 @@ import io.oncefs.protocol.ChunkReply.StoredImage;
 import io.oncefs.protocol.ChunkRequest.RecallImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
 import io.oncefs.protocol.ImageLocation;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

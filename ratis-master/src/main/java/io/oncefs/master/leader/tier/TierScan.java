@@ -8,7 +8,7 @@ import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.master.tables.Cursor;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -12,9 +12,9 @@ import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.UncommittedParts;
-import io.oncefs.protocol.AdminState;
-import io.oncefs.protocol.FeatureLevel;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.cluster.AdminState;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
 
 /** Encodes and decodes log entries. */

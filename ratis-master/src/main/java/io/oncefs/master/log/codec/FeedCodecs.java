@@ -5,9 +5,9 @@ import io.oncefs.master.log.codec.proto.FeedRows;
 import io.oncefs.master.model.EventRow;
 import io.oncefs.master.model.FeedRow;
 import io.oncefs.master.tables.Codec;
-import io.oncefs.protocol.FeedEvent;
-import io.oncefs.protocol.FeedPosition;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.feed.FeedEvent;
+import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.wire.codec.EventDetailCodec;
 import java.util.Optional;
 

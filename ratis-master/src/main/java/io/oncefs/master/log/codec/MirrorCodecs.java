@@ -6,8 +6,8 @@ import io.oncefs.master.model.CopyRow;
 import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.tables.Codec;
-import io.oncefs.protocol.MirrorStatus;
-import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.mirror.MirrorStatus;
+import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.wire.codec.MirrorStepCodec;
 
 /** Encodes the rows of mirrors. */

@@ -4,8 +4,8 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
-import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
+import io.oncefs.protocol.cluster.AdminState;
 
 /** Encodes and decodes the commands about replicas and admin states. */
 final class OrderCodec {

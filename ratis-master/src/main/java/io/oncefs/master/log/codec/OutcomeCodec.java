@@ -10,9 +10,9 @@ import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
-import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed;
-import io.oncefs.protocol.Revisions;
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.file.Revisions;
 import io.oncefs.wire.codec.TransactionCodec;
 
 /** Encodes and decodes the outcome of applying a command. */

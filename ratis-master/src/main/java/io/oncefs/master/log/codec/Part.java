@@ -9,9 +9,9 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.log.codec.proto.Parts;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Replica;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.file.FileOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the small values that entries and rows share. */

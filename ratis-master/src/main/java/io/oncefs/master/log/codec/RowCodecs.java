@@ -17,7 +17,7 @@ import io.oncefs.master.model.RequestRow;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Codec;
-import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.cluster.AdminState;
 import java.util.function.Function;
 
 /** Encodes and decodes the rows of the master's tables. */

@@ -10,9 +10,9 @@ import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.StoredFragment;
 import io.oncefs.master.model.TierRow;
 import io.oncefs.master.tables.Codec;
-import io.oncefs.protocol.FileProperties.Policy;
-import io.oncefs.protocol.ImageId;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.file.FileProperties.Policy;
+import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.Tier;
 
 /** Encodes the rows of tiers, policies and images, and the command that changes images. */
 public final class TierCodecs {

@@ -6,7 +6,7 @@ import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.StoredImage;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.TierTask;
-import io.oncefs.protocol.ImageId;
+import io.oncefs.protocol.tier.ImageId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

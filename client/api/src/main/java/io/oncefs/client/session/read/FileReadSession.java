@@ -7,7 +7,7 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileLayout.Truncations;
-import io.oncefs.protocol.Revisions;
+import io.oncefs.protocol.file.Revisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -17,7 +17,7 @@ import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileLayout.Truncations;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.Revisions;
+import io.oncefs.protocol.file.Revisions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

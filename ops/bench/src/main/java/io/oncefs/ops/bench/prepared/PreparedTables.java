@@ -25,8 +25,8 @@ import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.protocol.ChunkDescription;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import java.util.function.LongConsumer;
 

@@ -8,7 +8,7 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.http.Route;
-import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -12,7 +12,7 @@ import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.text.Counted;
-import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.cluster.AdminState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.oncefs.ops.cli.chunk;
 
 import io.oncefs.protocol.ChunkInfo;
-import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.file.FileStatus;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@ package io.oncefs.ops.cli.doctor;
 
 import io.oncefs.ops.http.BuildVersion;
 import io.oncefs.ops.http.ServerVersion;
-import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

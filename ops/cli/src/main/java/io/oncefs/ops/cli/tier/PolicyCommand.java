@@ -10,7 +10,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

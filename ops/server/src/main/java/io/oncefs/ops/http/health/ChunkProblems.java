@@ -4,7 +4,7 @@ import io.oncefs.common.ShellWord;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.view.ChunksSummary;
 import io.oncefs.ops.text.Counted;
-import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.cluster.ServerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

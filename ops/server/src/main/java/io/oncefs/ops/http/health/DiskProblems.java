@@ -3,7 +3,7 @@ package io.oncefs.ops.http.health;
 import io.oncefs.common.Chunkservers;
 import io.oncefs.common.ShellWord;
 import io.oncefs.ops.http.view.DiskRow;
-import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.cluster.ServerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

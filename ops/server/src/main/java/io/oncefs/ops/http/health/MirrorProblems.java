@@ -1,7 +1,7 @@
 package io.oncefs.ops.http.health;
 
 import io.oncefs.common.ShellWord;
-import io.oncefs.protocol.MirrorStatus;
+import io.oncefs.protocol.mirror.MirrorStatus;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.oncefs.ops.http.health;
 
 import io.oncefs.common.CopySpace;
 import io.oncefs.master.policy.Placement;
-import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.cluster.ServerInfo;
 
 /**
  * Decides whether a chunkserver can take new chunks and copies, from the disk space it last

@@ -1,7 +1,7 @@
 package io.oncefs.ops.http.health;
 
-import io.oncefs.protocol.AdminState;
-import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.cluster.AdminState;
+import io.oncefs.protocol.cluster.ServerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.oncefs.ops.http.health;
 
-import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.cluster.ServerInfo;
 
 /**
  * One chunkserver in {@code /v1/servers}. Field names are a published interface.

@@ -3,7 +3,7 @@ package io.oncefs.ops.http.health;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.TierStatus;
+import io.oncefs.protocol.tier.TierStatus;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.view.DiskRow;
-import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;

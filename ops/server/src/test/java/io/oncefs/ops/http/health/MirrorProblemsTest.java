@@ -2,10 +2,10 @@ package io.oncefs.ops.http.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.oncefs.protocol.FeedPosition;
-import io.oncefs.protocol.MirrorStatus;
-import io.oncefs.protocol.MirrorStatus.Phase;
-import io.oncefs.protocol.MirrorStep;
+import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.mirror.MirrorStatus;
+import io.oncefs.protocol.mirror.MirrorStatus.Phase;
+import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

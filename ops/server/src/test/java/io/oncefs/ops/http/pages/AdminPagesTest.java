@@ -15,7 +15,7 @@ import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.BuildVersion;
 import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.view.NodeView;
-import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.runtime.real.Threads;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.chunk.tier.BucketClient.ObjectRefused;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ImageLocation;
-import io.oncefs.protocol.Tier;
+import io.oncefs.protocol.tier.Tier;
 import io.oncefs.runtime.sim.SimScheduler;
 import java.io.IOException;
 import java.util.Arrays;

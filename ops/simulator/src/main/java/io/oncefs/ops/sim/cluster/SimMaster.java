@@ -13,7 +13,7 @@ import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.memory.MemoryTables;
-import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.runtime.FaultHandler;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.oncefs.ops.sim.cluster;
 
-import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.rpc.MasterService;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.oncefs.ops.sim.edit;
 
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
-import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.file.FileStatus;
 import java.util.function.BiConsumer;
 
 /** An application that works on the edited files. */

@@ -2,7 +2,7 @@ package io.oncefs.ops.sim.edit;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.WriterId;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.oncefs.ops.sim.edit;
 
 import io.oncefs.common.FileId;
-import io.oncefs.protocol.FeedEvent;
+import io.oncefs.protocol.feed.FeedEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

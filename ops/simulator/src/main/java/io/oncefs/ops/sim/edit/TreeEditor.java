@@ -3,10 +3,10 @@ package io.oncefs.ops.sim.edit;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.protocol.FileChange;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import java.util.function.Function;
 

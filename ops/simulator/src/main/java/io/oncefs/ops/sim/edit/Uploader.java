@@ -4,8 +4,8 @@ import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.protocol.FileChange.Condition;
 import io.oncefs.protocol.FileChange.PutFile;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

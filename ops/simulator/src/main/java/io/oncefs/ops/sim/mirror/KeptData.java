@@ -5,7 +5,7 @@ import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FileRow;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -6,9 +6,9 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
-import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 

@@ -2,9 +2,9 @@ package io.oncefs.ops.sim.nemesis;
 
 import io.oncefs.common.StoreId;
 import io.oncefs.ops.sim.cluster.SimCluster;
-import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import java.util.ArrayList;

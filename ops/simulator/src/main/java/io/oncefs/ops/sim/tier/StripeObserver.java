@@ -12,7 +12,7 @@ import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
-import io.oncefs.protocol.ErasureCode;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.util.List;
 
 /** Follows the masters' log, and checks where the fragments are after each change. */

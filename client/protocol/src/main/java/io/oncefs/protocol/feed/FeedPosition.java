@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.feed;
 
 /**
  * A position between two events of a change feed.

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.file;
 
 import io.oncefs.common.FileId;
 

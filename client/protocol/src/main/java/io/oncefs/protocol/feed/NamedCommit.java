@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.feed;
 
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,7 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.feed;
 
 import io.oncefs.common.FileId;
+import io.oncefs.protocol.file.EntryState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.tier;
 
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.cluster;
 
 import io.oncefs.common.Checks;
 

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.tier;
 
 import io.oncefs.common.ChunkId;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.file;
 
 /**
  * The storage settings of a file. A value of 0 selects the cluster's default.

@@ -1,13 +1,17 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.mirror;
 
 import io.oncefs.common.FileId;
+import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.feed.NamedCommit;
+import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a {@link MirrorChange}. A file is named by the id of its source. Paths are relative
- * to the mirror's directory: empty for that directory, and otherwise beginning with a slash. A step
- * for a file that has no copy does nothing.
+ * One step of a {@link io.oncefs.protocol.MirrorChange}. A file is named by the id of its source.
+ * Paths are relative to the mirror's directory: empty for that directory, and otherwise beginning
+ * with a slash. A step for a file that has no copy does nothing.
  */
 public sealed interface MirrorStep {
   /** Returns whether only the mirror's current session may take this step. */

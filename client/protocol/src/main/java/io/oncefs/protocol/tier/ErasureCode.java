@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.tier;
 
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.feed;
 
 /**
  * The part of a directory that the reader of a change feed has yet to list. The directory is named

@@ -1,7 +1,7 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.file;
 
-import io.oncefs.protocol.FileProperties.Attribute;
-import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.List;

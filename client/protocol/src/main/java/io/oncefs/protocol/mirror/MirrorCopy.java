@@ -1,6 +1,7 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.mirror;
 
 import io.oncefs.common.FileId;
+import io.oncefs.protocol.file.FileStatus;
 
 /**
  * The copy of a file in a mirror.

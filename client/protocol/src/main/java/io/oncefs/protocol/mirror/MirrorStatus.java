@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.mirror;
 
 /**
  * The state of a mirror, as the target cluster records it. Times are the wall clock of its leading

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.file;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param quota null if it has no quota of its own
  * @param usage what lies below it; null unless it is a directory whose usage the masters count,
  *     which they do in every tree with a quota
- * @param saved null unless it is in a snapshot that was taken at {@link FeatureLevel#V4} or later
+ * @param saved null unless it is in a snapshot that was taken at {@link
+ *     io.oncefs.protocol.cluster.FeatureLevel#V4} or later
  * @param policy the storage policy that applies; null if none
  * @param policyPath where that policy is set
  */
@@ -58,7 +59,7 @@ public record FileProperties(
   /**
    * Says where sealed chunks are stored.
    *
-   * @param tier the name of a tier, or {@link Tier#REPLICATED}
+   * @param tier the name of a tier, or {@link io.oncefs.protocol.tier.Tier#REPLICATED}
    * @param afterMillis how long after its seal a chunk moves there, in cluster time
    */
   public record Policy(String tier, long afterMillis) {}
@@ -68,7 +69,8 @@ public record FileProperties(
    *
    * @param retention null if it had none of its own
    * @param retentionUser who set that retention; empty for an administrator
-   * @param policy null if it had none of its own, or below {@link FeatureLevel#V9}
+   * @param policy null if it had none of its own, or below {@link
+   *     io.oncefs.protocol.cluster.FeatureLevel#V9}
    */
   public record Saved(
       boolean finished,

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.file;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.List;
  * get other bytes than they once had: at a truncation, and when the file first grows after a
  * metadata restore. No number is used twice for a file, not even by masters that were restored. So
  * a file's id, a length and the revision {@linkplain #at at} that length identify all bytes before
- * it. Revisions are recorded from {@link FeatureLevel#V9} on.
+ * it. Revisions are recorded from {@link io.oncefs.protocol.cluster.FeatureLevel#V9} on.
  *
  * @param entries ascending in both number and start. A revision is left out if a later one began at
  *     or below its start.

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.cluster;
 
 /**
  * The state that an operator has given a chunkserver. JSON and the wire protocol call it "duty".

@@ -3,7 +3,7 @@ package io.oncefs.master.context;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.oncefs.master.model.Command;
+import io.oncefs.master.model.command.Command;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.runtime.metrics.BucketedTimer;
 import java.util.Locale;

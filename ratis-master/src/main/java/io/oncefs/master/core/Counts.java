@@ -7,7 +7,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
-import io.oncefs.master.model.FeedRow;
+import io.oncefs.master.model.row.FeedRow;
 import io.oncefs.master.tables.Cursor;
 
 /**

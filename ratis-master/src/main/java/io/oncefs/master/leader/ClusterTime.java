@@ -4,8 +4,8 @@ import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
-import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.command.Command;
 import java.util.concurrent.TimeUnit;
 
 /**

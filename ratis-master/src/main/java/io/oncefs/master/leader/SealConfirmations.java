@@ -2,8 +2,8 @@ package io.oncefs.master.leader;
 
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.SealConfirmation;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.SealConfirmation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

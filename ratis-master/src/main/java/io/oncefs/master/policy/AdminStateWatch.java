@@ -3,7 +3,7 @@ package io.oncefs.master.policy;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ServerRow;
 import java.util.Map;
 
 /**

@@ -1,7 +1,7 @@
 package io.oncefs.master.policy;
 
 import io.oncefs.common.StoreId;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ServerRow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

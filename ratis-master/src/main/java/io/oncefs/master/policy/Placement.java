@@ -1,8 +1,8 @@
 package io.oncefs.master.policy;
 
 import io.oncefs.common.StoreId;
-import io.oncefs.master.model.Candidate;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.command.Candidate;
+import io.oncefs.master.model.row.ServerRow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.oncefs.master.policy;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairPolicy.Servers;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.oncefs.master.policy;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.model.ChunkRow;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Replica;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ChunkRow;
+import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.cluster.AdminState;
 import java.util.ArrayList;

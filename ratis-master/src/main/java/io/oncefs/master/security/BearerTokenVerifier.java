@@ -3,7 +3,7 @@ package io.oncefs.master.security;
 import io.oncefs.common.Slice;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.access.TokenTables;
-import io.oncefs.master.model.TokenRow;
+import io.oncefs.master.model.row.TokenRow;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.security.BearerToken;

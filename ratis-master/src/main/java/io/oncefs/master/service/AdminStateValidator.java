@@ -9,7 +9,7 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.leader.Leader;
-import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.policy.ReplicaCounts;
 import io.oncefs.protocol.MasterReply.Failed;

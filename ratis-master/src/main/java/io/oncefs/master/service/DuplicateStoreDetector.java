@@ -1,7 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.common.StoreId;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.RegisterServer;

@@ -7,7 +7,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
-import io.oncefs.master.model.Command;
+import io.oncefs.master.model.command.Command;
 import io.oncefs.master.service.ServerLevels.Obstacles;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;

@@ -3,7 +3,7 @@ package io.oncefs.master.service;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.feed.FeedQuery;
-import io.oncefs.master.model.FeedRow;
+import io.oncefs.master.model.row.FeedRow;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.FeedPage;
 import io.oncefs.protocol.MasterRequest.ReadFeed;

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.row.FileRow;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.master.model.RoundVote;
+import io.oncefs.master.model.command.RoundVote;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;

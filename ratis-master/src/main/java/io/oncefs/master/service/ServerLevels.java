@@ -5,7 +5,7 @@ import io.oncefs.master.core.servers.ServerList;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.master.policy.HeartbeatReport;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.protocol.MasterReply;

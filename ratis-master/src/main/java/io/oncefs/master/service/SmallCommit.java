@@ -1,6 +1,6 @@
 package io.oncefs.master.service;
 
-import io.oncefs.master.model.RoundMember;
+import io.oncefs.master.model.command.RoundMember;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.SmallPart;

@@ -8,7 +8,7 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.master.tables.TableSpec;

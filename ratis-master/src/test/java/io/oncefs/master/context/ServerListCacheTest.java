@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.oncefs.master.core.Fixture;
-import io.oncefs.master.model.Command;
+import io.oncefs.master.model.command.Command;
 import io.oncefs.protocol.cluster.AdminState;
 import org.junit.jupiter.api.Test;
 

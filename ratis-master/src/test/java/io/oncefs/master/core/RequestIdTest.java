@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.Outcome;
 import io.oncefs.protocol.MasterRequest;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.RevisionIndex;
-import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.Revisions;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ServerRow;
 import org.junit.jupiter.api.Test;
 
 /** Uses a lease of 10 time units. A heartbeat is fresh for 3. */

@@ -1,6 +1,6 @@
 package io.oncefs.ops.explore;
 
-import io.oncefs.master.model.Command;
+import io.oncefs.master.model.command.Command;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

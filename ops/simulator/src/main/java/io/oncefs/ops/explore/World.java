@@ -1,7 +1,7 @@
 package io.oncefs.ops.explore;
 
 import io.oncefs.common.Checks;
-import io.oncefs.master.model.Command;
+import io.oncefs.master.model.command.Command;
 import io.oncefs.ops.explore.Automaton.Reaction;
 import io.oncefs.ops.explore.Message.Stream;
 import io.oncefs.protocol.ChunkDescription;

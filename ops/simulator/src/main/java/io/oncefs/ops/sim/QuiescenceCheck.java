@@ -13,7 +13,7 @@ import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.transactions.TransactionIndex;
-import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;

@@ -5,7 +5,7 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.log.codec.SecurityRowCodecs;
-import io.oncefs.master.model.TokenRow;
+import io.oncefs.master.model.row.TokenRow;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.security.BearerToken;

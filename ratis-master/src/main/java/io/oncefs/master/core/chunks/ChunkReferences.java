@@ -7,9 +7,9 @@ import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
-import io.oncefs.master.model.ChunkRow;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.row.ChunkRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.tables.Table;
 import java.util.Objects;
 

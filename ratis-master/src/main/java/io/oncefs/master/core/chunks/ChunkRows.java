@@ -8,7 +8,7 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
-import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.tables.Table;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

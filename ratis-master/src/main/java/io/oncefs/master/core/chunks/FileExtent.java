@@ -1,8 +1,8 @@
 package io.oncefs.master.core.chunks;
 
 import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
-import io.oncefs.master.model.ChunkRow;
-import io.oncefs.master.model.ChunkSpan;
+import io.oncefs.master.model.row.ChunkRow;
+import io.oncefs.master.model.row.ChunkSpan;
 
 /** One entry in a file's list of extents, together with its chunk. */
 public record FileExtent(ExtentKey place, ChunkSpan span, ChunkRow chunk) {

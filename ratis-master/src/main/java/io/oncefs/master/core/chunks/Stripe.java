@@ -2,8 +2,8 @@ package io.oncefs.master.core.chunks;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.protocol.tier.ErasureCode;
 import java.util.List;
 import java.util.function.BiPredicate;

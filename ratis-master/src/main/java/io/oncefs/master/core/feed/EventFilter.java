@@ -1,8 +1,8 @@
 package io.oncefs.master.core.feed;
 
-import io.oncefs.master.model.EventRow;
-import io.oncefs.master.model.EventRow.Place;
 import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.row.EventRow;
+import io.oncefs.master.model.row.EventRow.Place;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedEvent.Kind;
 import io.oncefs.protocol.security.Permission;

@@ -5,7 +5,7 @@ import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.feed.FeedPosition;

@@ -6,7 +6,7 @@ import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.FilePath;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.protocol.file.FileOptions;

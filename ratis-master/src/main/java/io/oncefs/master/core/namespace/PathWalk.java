@@ -1,8 +1,8 @@
 package io.oncefs.master.core.namespace;
 
 import io.oncefs.master.model.FilePath;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import org.jspecify.annotations.Nullable;
 

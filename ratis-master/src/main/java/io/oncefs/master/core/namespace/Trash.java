@@ -7,7 +7,7 @@ import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
-import io.oncefs.master.model.TrashRow;
+import io.oncefs.master.model.row.TrashRow;
 import io.oncefs.master.tables.Table;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.oncefs.master.core.namespace;
 
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.rows.TableSource;
-import io.oncefs.master.model.FileRow;
-import io.oncefs.master.model.UsageRow;
+import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.model.row.UsageRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.file.FileProperties.Usage;
 import java.util.Objects;

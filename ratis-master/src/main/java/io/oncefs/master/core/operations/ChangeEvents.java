@@ -5,7 +5,7 @@ import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.PathWalk;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.Change;

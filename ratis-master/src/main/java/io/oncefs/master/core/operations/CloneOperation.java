@@ -3,9 +3,9 @@ package io.oncefs.master.core.operations;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PathWalk;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.Clone;
 import java.util.List;
 

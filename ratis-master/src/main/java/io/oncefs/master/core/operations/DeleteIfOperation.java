@@ -1,9 +1,9 @@
 package io.oncefs.master.core.operations;
 
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.Condition;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.MasterReply.Failed.Code;

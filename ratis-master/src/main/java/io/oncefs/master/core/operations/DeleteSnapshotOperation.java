@@ -2,10 +2,10 @@ package io.oncefs.master.core.operations;
 
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.DeleteSnapshot;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters.Counter;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.CreateWithMode;
 import io.oncefs.protocol.FileChange.PutFile;

@@ -5,8 +5,8 @@ import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.TableSource;
-import io.oncefs.master.model.FileRow;
-import io.oncefs.master.model.RetentionRow;
+import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.model.row.RetentionRow;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
 

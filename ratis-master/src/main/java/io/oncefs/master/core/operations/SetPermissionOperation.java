@@ -2,9 +2,9 @@ package io.oncefs.master.core.operations;
 
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.SetPermission;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.security.Permission;

@@ -1,10 +1,10 @@
 package io.oncefs.master.core.operations;
 
 import io.oncefs.master.core.namespace.NamespaceTables;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.SetQuota;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.file.FileProperties.Quota;

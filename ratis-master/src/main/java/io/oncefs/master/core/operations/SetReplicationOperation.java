@@ -2,9 +2,9 @@ package io.oncefs.master.core.operations;
 
 import io.oncefs.common.Limits;
 import io.oncefs.master.model.FileOptionRules;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.SetReplication;
 import io.oncefs.protocol.file.FileOptions;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.oncefs.master.core.operations;
 
 import io.oncefs.master.core.namespace.NamespaceTables;
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
-import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.model.row.RetentionRow;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Retention;

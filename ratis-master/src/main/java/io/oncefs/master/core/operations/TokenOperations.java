@@ -4,7 +4,7 @@ import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.master.model.TokenRow;
+import io.oncefs.master.model.row.TokenRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.SecurityChange;

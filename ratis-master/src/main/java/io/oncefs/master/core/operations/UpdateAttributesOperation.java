@@ -1,8 +1,8 @@
 package io.oncefs.master.core.operations;
 
-import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.Condition;
 import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.UpdateAttributes;

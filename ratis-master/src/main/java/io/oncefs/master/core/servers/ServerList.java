@@ -1,8 +1,8 @@
 package io.oncefs.master.core.servers;
 
 import io.oncefs.common.StoreId;
-import io.oncefs.master.model.AdminStateRow;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.AdminStateRow;
+import io.oncefs.master.model.row.ServerRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

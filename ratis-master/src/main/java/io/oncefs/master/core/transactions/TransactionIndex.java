@@ -14,7 +14,7 @@ import io.oncefs.master.core.transactions.TransactionTables.Numbered;
 import io.oncefs.master.core.transactions.TransactionTables.Timed;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result.Refused;
-import io.oncefs.master.model.TransactionRow;
+import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed.Code;

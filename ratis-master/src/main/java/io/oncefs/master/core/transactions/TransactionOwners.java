@@ -7,7 +7,7 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.log.codec.SecurityRowCodecs;
 import io.oncefs.master.model.Result.Refused;
-import io.oncefs.master.model.TransactionRow;
+import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.TransactionChange;

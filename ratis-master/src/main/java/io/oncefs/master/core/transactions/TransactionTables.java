@@ -7,7 +7,7 @@ import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.log.codec.FileRowCodecs;
-import io.oncefs.master.model.TransactionRow;
+import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.tables.KeyCodec;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.Table;

@@ -7,7 +7,7 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
-import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.policy.OverdueChunk;
 import io.oncefs.master.policy.Placement;

@@ -5,7 +5,7 @@ import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.tables.Rows;
 import java.util.LinkedHashSet;
 import java.util.List;

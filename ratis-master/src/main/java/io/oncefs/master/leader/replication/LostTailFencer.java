@@ -2,7 +2,7 @@ package io.oncefs.master.leader.replication;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.core.chunks.ChunkIndex;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkReply.ReplicaState;

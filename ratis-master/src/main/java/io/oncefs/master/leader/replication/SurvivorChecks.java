@@ -3,7 +3,7 @@ package io.oncefs.master.leader.replication;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.leader.replication.ReplicaVerifier.Verdict;
-import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.runtime.Clock;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.oncefs.master.leader.tier;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.core.tiers.TierIndex;
-import io.oncefs.master.model.ImageStep;
-import io.oncefs.master.model.ImageStep.Kind;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.command.ImageStep;
+import io.oncefs.master.model.command.ImageStep.Kind;
+import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest.DeleteImages;
 import io.oncefs.protocol.tier.ImageId;

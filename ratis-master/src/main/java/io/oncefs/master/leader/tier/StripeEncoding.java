@@ -3,9 +3,9 @@ package io.oncefs.master.leader.tier;
 import static io.oncefs.common.Checks.invariant;
 
 import io.oncefs.common.Position;
-import io.oncefs.master.model.ImageStep;
-import io.oncefs.master.model.ImageStep.Kind;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.command.ImageStep;
+import io.oncefs.master.model.command.ImageStep.Kind;
+import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FragmentLocation;

@@ -1,7 +1,7 @@
 package io.oncefs.master.leader.tier;
 
 import io.oncefs.common.Backoff;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.Refused.Code;

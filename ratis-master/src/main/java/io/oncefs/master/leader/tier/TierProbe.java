@@ -1,8 +1,8 @@
 package io.oncefs.master.leader.tier;
 
 import io.oncefs.master.core.tiers.TierIndex;
-import io.oncefs.master.model.ServerRow;
-import io.oncefs.master.model.TierRow;
+import io.oncefs.master.model.row.ServerRow;
+import io.oncefs.master.model.row.TierRow;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply.Failed;

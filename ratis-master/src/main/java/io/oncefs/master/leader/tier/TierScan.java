@@ -5,7 +5,7 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.TierIndex;
-import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.protocol.tier.Tier;

@@ -2,7 +2,7 @@ package io.oncefs.master.leader.tier;
 
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.tiers.TierIndex;
-import io.oncefs.master.model.ServerRow;
+import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import java.util.HashMap;

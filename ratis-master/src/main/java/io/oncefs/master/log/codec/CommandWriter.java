@@ -3,9 +3,9 @@ package io.oncefs.master.log.codec;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.master.log.codec.proto.Entries;
-import io.oncefs.master.model.Candidate;
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.PlannedChunk;
+import io.oncefs.master.model.command.Candidate;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.PlannedChunk;
 import io.oncefs.protocol.security.User;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.oncefs.master.log.codec;
 
 import io.oncefs.common.FileId;
 import io.oncefs.master.log.codec.proto.FeedRows;
-import io.oncefs.master.model.EventRow;
-import io.oncefs.master.model.FeedRow;
+import io.oncefs.master.model.row.EventRow;
+import io.oncefs.master.model.row.FeedRow;
 import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedPosition;

@@ -2,9 +2,9 @@ package io.oncefs.master.log.codec;
 
 import io.oncefs.common.FileId;
 import io.oncefs.master.log.codec.proto.MirrorRows;
-import io.oncefs.master.model.CopyRow;
-import io.oncefs.master.model.MirrorRow;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.CopyRow;
+import io.oncefs.master.model.row.MirrorRow;
 import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStep;

@@ -2,8 +2,8 @@ package io.oncefs.master.log.codec;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.log.codec.proto.Entries;
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.CopyPlan;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.CopyPlan;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
 import io.oncefs.protocol.cluster.AdminState;
 

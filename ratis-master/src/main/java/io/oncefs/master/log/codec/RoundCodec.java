@@ -3,9 +3,9 @@ package io.oncefs.master.log.codec;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.master.log.codec.proto.Entries;
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.RoundMember;
-import io.oncefs.master.model.RoundVote;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.RoundMember;
+import io.oncefs.master.model.command.RoundVote;
 import io.oncefs.protocol.security.User;
 
 /** Encodes and decodes the commit of a round of small transactions. */

@@ -3,7 +3,7 @@ package io.oncefs.master.log.codec;
 import com.google.protobuf.ByteString;
 import io.oncefs.common.Slice;
 import io.oncefs.master.log.codec.proto.SecurityRows;
-import io.oncefs.master.model.TokenRow;
+import io.oncefs.master.model.row.TokenRow;
 import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.security.BearerToken;
 import io.oncefs.protocol.security.Permission;

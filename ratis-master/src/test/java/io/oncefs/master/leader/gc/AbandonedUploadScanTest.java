@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.master.core.Fixture;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.command.Command;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.oncefs.ops.sim.bank;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
-import io.oncefs.master.model.RoundMember;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.Outcome;
+import io.oncefs.master.model.command.RoundMember;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;

@@ -1,9 +1,9 @@
 package io.oncefs.ops.sim.bank;
 
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
-import io.oncefs.master.model.RoundMember;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.Outcome;
+import io.oncefs.master.model.command.RoundMember;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.Truncate;

@@ -1,8 +1,8 @@
 package io.oncefs.ops.sim.edit;
 
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.Outcome;
 import io.oncefs.ops.sim.coverage.CoverageCounts;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.FileChange;

@@ -1,9 +1,9 @@
 package io.oncefs.ops.sim.edit;
 
 import io.oncefs.client.core.FeedCursor;
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.Outcome;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;

@@ -1,8 +1,8 @@
 package io.oncefs.ops.sim.edit;
 
-import io.oncefs.master.model.Command;
-import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.Outcome;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import java.util.ArrayDeque;

@@ -4,7 +4,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
-import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.master.model.Command;
+import io.oncefs.master.model.command.Command;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.Fault;

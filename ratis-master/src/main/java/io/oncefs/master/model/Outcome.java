@@ -1,9 +1,0 @@
-package io.oncefs.master.model;
-
-/**
- * Holds the outcome of applying a command.
- *
- * @param repeated whether an earlier entry had applied the request, so that this is its remembered
- *     result
- */
-public record Outcome(Result result, boolean repeated) {}

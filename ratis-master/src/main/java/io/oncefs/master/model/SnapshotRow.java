@@ -1,8 +1,0 @@
-package io.oncefs.master.model;
-
-/**
- * A snapshot of a directory tree.
- *
- * @param source the path that the directory had then
- */
-public record SnapshotRow(String source, long createdMillis) {}

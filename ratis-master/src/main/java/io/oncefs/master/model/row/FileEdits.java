@@ -1,0 +1,49 @@
+package io.oncefs.master.model.row;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.protocol.FileLayout.Truncations;
+import io.oncefs.protocol.file.FileStatus.Access;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records what was done to a file besides appending. Master format 1 has none of it.
+ *
+ * @param firstOffset the first readable offset
+ * @param pinned the last sealed chunk that was appended to, if it has left the file's extents. The
+ *     file still refers to it, because the next tail inherits its writer table.
+ * @param borrows whether the file has had extents that were appended to another file
+ */
+public record FileEdits(
+    long firstOffset,
+    Truncations truncations,
+    @Nullable ChunkId pinned,
+    boolean borrows,
+    Access access) {
+  public static final FileEdits NONE =
+      new FileEdits(0, Truncations.NONE, null, false, Access.WRITABLE);
+
+  /** Whether a client must understand extents to use the file. */
+  public boolean isRearranged() {
+    return borrows || truncations.count() > 0;
+  }
+
+  public FileEdits trimmedTo(long offset) {
+    return new FileEdits(offset, truncations, pinned, borrows, access);
+  }
+
+  public FileEdits truncatedTo(long length) {
+    return new FileEdits(firstOffset, truncations.then(length), pinned, borrows, access);
+  }
+
+  public FileEdits pinning(@Nullable ChunkId chunk) {
+    return new FileEdits(firstOffset, truncations, chunk, borrows, access);
+  }
+
+  public FileEdits borrowing() {
+    return new FileEdits(firstOffset, truncations, pinned, true, access);
+  }
+
+  public FileEdits with(Access newAccess) {
+    return new FileEdits(firstOffset, truncations, pinned, borrows, newAccess);
+  }
+}

@@ -1,0 +1,27 @@
+package io.oncefs.master.model.row;
+
+import io.oncefs.protocol.tier.ErasureCode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores where the image of a chunk is, or where it is being uploaded.
+ *
+ * @param attempt as in {@link io.oncefs.protocol.tier.ImageId}
+ * @param bytes the size of the object; 0 during the upload
+ * @param damaged whether the last check found the object damaged or missing
+ */
+public record ImageRow(String tier, long attempt, long bytes, boolean damaged) {
+  /** Returns its erasure code, or null if it is in a bucket. */
+  public @Nullable ErasureCode code() {
+    return ErasureCode.named(tier);
+  }
+
+  public boolean isCoded() {
+    return code() != null;
+  }
+
+  /** Whether it is the object in a bucket that an upload with this number has made. */
+  public boolean isObject(long number) {
+    return attempt == number && !isCoded();
+  }
+}

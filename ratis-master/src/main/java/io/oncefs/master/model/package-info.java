@@ -1,6 +1,4 @@
-/**
- * The master's value types: logged commands, their results, and the table rows that they change.
- */
+/** The value types that the master's commands, results and rows share. */
 @NullMarked
 package io.oncefs.master.model;
 

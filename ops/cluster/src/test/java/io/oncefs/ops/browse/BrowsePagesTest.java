@@ -1,14 +1,18 @@
 package io.oncefs.ops.browse;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.Page;
 import io.oncefs.ops.http.Route;
+import io.oncefs.ops.http.pages.AdminPages;
 import io.oncefs.ops.http.pages.SampleMaster;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BrowsePagesTest {
@@ -21,6 +25,20 @@ class BrowsePagesTest {
       assertTrue(content.servesAnonymouslyAt(host), host);
     }
     assertFalse(content.servesAnonymouslyAt("localhost.example.com:9642"));
+  }
+
+  @Test
+  void theRouteTableListsExactlyThePagesOfAMaster() {
+    assertEquals(
+        Stream.of(Route.values())
+            .filter(route -> Set.of(Route.Kind.PAGE, Route.Kind.MASTER_PAGE).contains(route.kind()))
+            .map(Route::path)
+            .sorted()
+            .toList(),
+        Stream.concat(
+                AdminPages.of(master).keySet().stream(), BrowsePages.of(master).keySet().stream())
+            .sorted()
+            .toList());
   }
 
   @Test

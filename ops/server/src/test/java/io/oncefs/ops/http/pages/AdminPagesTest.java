@@ -405,7 +405,7 @@ class AdminPagesTest {
   @Test
   void theRouteTableListsExactlyWhatIsServed() {
     assertEquals(paths(Route.Kind.PAGE), AdminPages.of((NodeView) master).keySet());
-    assertEquals(paths(Route.Kind.PAGE, Route.Kind.MASTER_PAGE), AdminPages.of(master).keySet());
+
     assertEquals(paths(Route.Kind.MASTER_ACTION), RaftActions.of(master).keySet());
   }
 

@@ -240,7 +240,7 @@ final class MirrorSession {
                     return names.onFeedApplied(began);
                   });
             })
-        .thenCompose(done -> root.pollIfDue())
+        .thenCompose(done -> root.pollIfDue(feed))
         .thenCompose(done -> active.pollDue())
         .thenCompose(
             polled -> completeness.hasChanged(feed.cursor()) ? recordProgress(feed) : Link.done())

@@ -1,11 +1,13 @@
 package io.oncefs.client.mirror;
 
+import io.oncefs.client.core.FeedReader;
 import io.oncefs.client.core.FeedReader.Delivery;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedListing;
 import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.List;
 import java.util.Objects;
@@ -47,7 +49,7 @@ final class SourceRoot {
   }
 
   /** Brings the copy of the directory up to date, unless that was done recently. */
-  CompletableFuture<Void> pollIfDue() {
+  CompletableFuture<Void> pollIfDue(FeedReader feed) {
     if (link.settings.source().equals("/")
         || (copied != null && link.now() - polledNanos < POLL_NANOS)) {
       return Link.done();
@@ -62,18 +64,45 @@ final class SourceRoot {
                 page.events().stream()
                     .filter(this::isRoot)
                     .findFirst()
-                    .map(this::copy)
+                    .map(listed -> copy(listed, feed))
                     .orElseGet(Link::done));
   }
 
-  private CompletableFuture<Void> copy(FeedEvent listed) {
+  private CompletableFuture<Void> copy(FeedEvent listed, FeedReader feed) {
     EntryState state =
         snapshots.stateOfCopy(
             listed.subject().file(),
             Objects.requireNonNull(NamespaceReplay.detailOf(listed).state()));
-    return state.equals(copied)
-        ? Link.done()
-        : link.apply(List.of(new MirrorStep.PlaceDirectory("", "", state, false)))
-            .thenRun(() -> copied = state);
+    if (state.equals(copied)) {
+      return Link.done();
+    }
+    return (Retention.FOREVER.equals(state.retention()) ? listAgainIfLimited(feed) : Link.done())
+        .thenCompose(
+            checked -> link.apply(List.of(new MirrorStep.PlaceDirectory("", "", state, false))))
+        .thenRun(() -> copied = state);
+  }
+
+  /**
+   * An exemption that replaces a retention on the copy may also change which retentions below it
+   * are copied, and no event says so.
+   */
+  private CompletableFuture<Void> listAgainIfLimited(FeedReader feed) {
+    long[] after = {0};
+    return link.repeat(
+        () ->
+            link.askTarget(new MasterRequest.ListRetentions(after[0]), MasterReply.Retentions.class)
+                .thenApply(
+                    page -> {
+                      if (page.entries().stream().anyMatch(this::limitsCopy)) {
+                        feed.listAgain();
+                      }
+                      after[0] = page.next();
+                      return page.next() != 0;
+                    }));
+  }
+
+  private boolean limitsCopy(MasterReply.RetentionEntry entry) {
+    return entry.path().equals(link.settings.target())
+        && !entry.retention().equals(Retention.FOREVER);
   }
 }

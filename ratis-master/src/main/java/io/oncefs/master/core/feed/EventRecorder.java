@@ -3,6 +3,7 @@ package io.oncefs.master.core.feed;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.feed.FeedIndex.EventKey;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.Counters;
@@ -17,6 +18,7 @@ import io.oncefs.master.model.row.FeedRow;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.RetentionRow;
 import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedEvent.Kind;
 import io.oncefs.protocol.feed.FeedEvent.Subject;
@@ -241,10 +243,26 @@ public final class EventRecorder {
               origins.get(id),
               permissionBefore,
               now.clusterTimeMillis(),
-              feed.detailed() ? detail.get() : null);
+              feed.detailed() ? forCopyOf(feed, subject.file(), detail.get()) : null);
       tables.table(FeedIndex.EVENTS).put(new EventKey(id, feed.end().number()), event);
       tables.table(FeedIndex.FEEDS).put(id, feed.withLast(event));
     }
+  }
+
+  private FeedEvent.Detail forCopyOf(FeedRow feed, FileId file, FeedEvent.Detail detail) {
+    EntryState state = detail.state();
+    if (state == null
+        || state.retentionUser() == null
+        || !Counters.level(tables::table).includes(FeatureLevel.V9)) {
+      return detail;
+    }
+    FileTree tree = permissions.tree();
+    return new FeedEvent.Detail(
+        detail.truncations(),
+        detail.commit(),
+        new PropertyIndex(tables::table)
+            .withinCopyOf(tree.existing(feed.directory()), tree.existing(file), state),
+        detail.mirrored());
   }
 
   /**

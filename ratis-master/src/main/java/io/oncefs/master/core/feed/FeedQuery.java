@@ -221,9 +221,13 @@ public final class FeedQuery {
 
   private EntryState stateOf(FileRow row, String at) {
     EntryState state = EventRecorder.stateOf(rows, row);
-    return at.equals(path.text())
-        ? new PropertyIndex(rows).withInheritedRetention(row, state)
-        : state;
+    PropertyIndex properties = new PropertyIndex(rows);
+    if (at.equals(path.text())) {
+      return properties.withInheritedRetention(row, state);
+    }
+    return state.retentionUser() == null
+        ? state
+        : properties.withinCopyOf(tree.walk(path).deepest(), row, state);
   }
 
   private FeedEvent existing(FileRow row, String at, long next, boolean unlisted) {

@@ -97,25 +97,47 @@ public final class PropertyIndex {
   /**
    * Returns the state of a directory for a copy that lacks the directories above it. The copy gets
    * the administrator's retention from there, because that also limits the users' retentions below.
-   * A user's own retention that it limits cannot be expressed, so then the copy is exempt.
+   * If the directory's own retention keeps more, the copy is exempt instead.
    */
   public EntryState withInheritedRetention(FileRow directory, EntryState own) {
-    if (directory.isInSnapshot() || new MirrorIndex(source).enclosing(directory) != null) {
+    FileProperties.Retention imposed = imposedOn(directory);
+    if (imposed == null
+        || (imposed.equals(FileProperties.Retention.FOREVER) && own.retention() != null)) {
       return own;
     }
+    return keepsMoreThan(directory, imposed)
+        ? own.exempt()
+        : new EntryState(own.options(), own.permission(), own.attributes(), imposed, null);
+  }
+
+  /**
+   * Returns the state of a row for a copy of a directory above it. If that copy cannot have the
+   * administrator's retention, a user's retention that this limits becomes an exemption.
+   */
+  public EntryState withinCopyOf(FileRow top, FileRow row, EntryState own) {
     FileProperties.Retention imposed =
-        tree.lineage(directory).stream()
-            .filter(each -> hasAdministratorsRetention(each.id()))
-            .findFirst()
-            .map(each -> retentionOn(each).row().retention())
-            .orElse(null);
-    FileProperties.Retention retention = own.retention();
-    if (imposed == null) {
-      return own;
-    } else if (retention == null) {
-      return new EntryState(own.options(), own.permission(), own.attributes(), imposed, null);
+        own.retentionUser() == null || row.id().equals(top.id()) ? null : imposedOn(top);
+    return imposed != null && keepsMoreThan(top, imposed) && keepsMoreThan(row, imposed)
+        ? own.exempt()
+        : own;
+  }
+
+  /** Returns the administrator's retention at or above a directory, but not above a mirror. */
+  private FileProperties.@Nullable Retention imposedOn(FileRow directory) {
+    MirrorIndex.Enclosing mirror = new MirrorIndex(source).enclosing(directory);
+    for (FileRow each : directory.isInSnapshot() ? List.<FileRow>of() : tree.lineage(directory)) {
+      if (hasAdministratorsRetention(each.id())) {
+        return retentionOn(each).row().retention();
+      } else if (mirror != null && each.id().equals(mirror.directory())) {
+        break;
+      }
     }
-    return keepsNoMore(retention, imposed) ? own : own.exempt();
+    return null;
+  }
+
+  private boolean keepsMoreThan(FileRow row, FileProperties.Retention bounds) {
+    RetentionRow own = source.rows(NamespaceTables.RETENTION).get(row.id());
+    return own != null && !keepsNoMore(own.retention(), bounds);
   }
 
   /** Whether the row has a retention of its own that an administrator set. */

@@ -108,6 +108,43 @@ class MirrorScenarioTest {
   }
 
   @Test
+  void aCopyThatCannotHaveTheInheritedRetentionIsExemptFromTheUsersThatItLimits() {
+    Site east = site(1);
+    Site west = site(2);
+    Retention brief = new Retention(5_000, 0);
+    for (String each : List.of("/teams/logs/early", "/teams/logs/late", "/teams/logs")) {
+      east.create(each + "/log");
+      east.change(id -> new FileChange.SetPermission(id, each, "alice", "", 0b111_111_111));
+    }
+    east.changeAs(
+        "alice", id -> new FileChange.SetRetention(id, "/teams/logs", new Retention(60_000, 0)));
+    east.changeAs("alice", id -> new FileChange.SetRetention(id, "/teams/logs/early", brief));
+    west.follow(east, "/teams/logs", false);
+    assertEquals(brief, west.ownRetention("/teams/logs/early"));
+
+    east.change(id -> new FileChange.SetRetention(id, "/teams", new Retention(0, 1L << 30)));
+    west.pause(8);
+    east.changeAs("alice", id -> new FileChange.SetRetention(id, "/teams/logs/late", brief));
+    west.pause(2);
+    for (String each : List.of("/teams/logs", "/teams/logs/early", "/teams/logs/late")) {
+      assertEquals(Retention.FOREVER, west.ownRetention(each), each);
+    }
+  }
+
+  @Test
+  void aCopyOfAPartOfAMirrorInheritsWithinThatMirror() {
+    Site east = site(1);
+    Site west = site(2);
+    Site north = site(3);
+    Retention limit = new Retention(0, 1L << 30);
+    east.create("/teams/logs/log");
+    east.change(id -> new FileChange.SetRetention(id, "/teams", limit));
+    west.follow(east, "/teams", false);
+    north.follow(west, "/teams/logs", false);
+    assertEquals(limit, north.ownRetention("/teams/logs"));
+  }
+
+  @Test
   void aConcatOfAnEmptyFileLeavesSourceAndCopyWithTheSameTime() {
     Site east = site(1);
     Site west = site(2);

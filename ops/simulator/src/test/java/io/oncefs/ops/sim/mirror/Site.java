@@ -105,6 +105,14 @@ final class Site {
     return await(Script.change(session(), change));
   }
 
+  /** Makes a change as an ordinary user. */
+  void changeAs(String name, Function<RequestId, MasterRequest.Change> change) {
+    SimClient user = cluster.addClient(() -> {});
+    user.actAs(name);
+    user.start();
+    await(Script.change(user.session(), change));
+  }
+
   FileId create(String path) {
     return await(Script.create(session(), path)).file();
   }

@@ -60,6 +60,9 @@ class RestoredOffsetsTest {
         String lost = offsetOf(streams.send("POST", "/logs/a", "lost", TEXT));
         String lostPiece = header(streams.get("/logs/a"), "ETag");
         String lostEtag = etagOf(s3, "a");
+        // This seals the tail. An open one would accept appends until the restored master finds it.
+        fs.clone("/logs/a", "/sealed");
+
         cluster.killMaster(0);
         DurableFiles.deleteTree(data);
         new MetadataRestore(

@@ -1,22 +1,29 @@
 # shellcheck shell=bash
 # Shared by run and full: the stages, their times, and the programs that the tests need.
 
+# The commits of the releases, the oldest first.
+releases=(09ea0a7b 56713a07 85726de1)
+
 status=0
 times=()
 
-# Runs the function with a stage's name, and records its time and result.
+# Runs the function with a stage's name, and records its time and result. The stage NAME-PART runs NAME with the argument PART.
 stage() {
-  local start=$SECONDS result=passed
+  local start=$SECONDS result=passed call
+  IFS=- read -ra call <<<"$1"
   echo "== $1"
-  "$1" || { result=FAILED status=1; }
-  times+=("$(printf '%-12s %5d s  %s' "$1" $((SECONDS - start)) "$result")")
+  "${call[@]}" || { result=FAILED status=1; }
+  times+=("$(printf '%-18s %5d s  %s' "$1" $((SECONDS - start)) "$result")")
   echo "== ${times[-1]}"
   [ "$result" = passed ]
 }
 
+# Prints the name of every mutant, one on each line.
+mutant_names() { find ops/mutants -name '*.mutant' -printf '%f\n' | LC_ALL=C sort | sed 's/\.mutant$//'; }
+
 print_times() {
   printf '%s\n' "${times[@]}"
-  printf '%-12s %5d s\n' total "$SECONDS"
+  printf '%-18s %5d s\n' total "$SECONDS"
 }
 
 # Installs the programs that are missing: Helm, Compose, actionlint and the S3 clients from conda-forge, and the others from

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes that stop, restart, lag, or get a command that they cannot apply. */
 @Timeout(60)
-@Tag("full")
+@Tag("long")
 class RatisFailureTest {
   @TempDir private Path directory;
 

@@ -7,13 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Checks dependencies against the tables in {@link Layer} and {@link Library}. */
 @AnalyzeClasses(packages = Layer.ROOT, importOptions = ProductionClasses.class)
-@ArchTag("long")
 class ArchitectureTest {
 
   @ArchTest

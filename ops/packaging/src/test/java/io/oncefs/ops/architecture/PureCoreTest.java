@@ -8,7 +8,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
@@ -22,7 +21,6 @@ import java.util.random.RandomGenerator;
  * logs or does I/O.
  */
 @AnalyzeClasses(packages = Layer.ROOT, importOptions = ProductionClasses.class)
-@ArchTag("long")
 class PureCoreTest {
 
   private static final String[] CORES = {

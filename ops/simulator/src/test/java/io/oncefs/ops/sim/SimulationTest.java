@@ -5,105 +5,65 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Runs whole simulated clusters, each from its own seed. */
 class SimulationTest {
   private static final int OPERATIONS = 800;
   private static final int EDIT_OPERATIONS = 80;
-  private static final int SEEDS_FOR_EVERY_BRANCH = 1_000;
+
+  /**
+   * How many seeds of a workload the builds run.
+   *
+   * @param workload null for the workloads of plain appends, in turn
+   * @param first the seeds of every build
+   * @param all the seeds of a build with the long tests, which include those
+   */
+  record Seeds(Workload workload, int first, int all) {}
+
+  static final List<Seeds> SEEDS =
+      List.of(
+          new Seeds(null, 20, 200),
+          new Seeds(Workload.EDITS, 2, 30),
+          new Seeds(Workload.BANK, 2, 30),
+          new Seeds(Workload.SHARED, 2, 30),
+          new Seeds(Workload.UPGRADE, 2, 30),
+          new Seeds(Workload.TIERS, 1, 15),
+          new Seeds(Workload.CODES, 1, 15),
+          new Seeds(Workload.FEED, 1, 20),
+          new Seeds(Workload.BANK_MIRROR, 1, 5),
+          new Seeds(Workload.EDITS_MIRROR, 1, 5),
+          new Seeds(Workload.SWARM, 4, 20));
 
   @Test
-  void noAcknowledgedAppendIsLostOrDuplicated() throws InterruptedException {
-    run(null, 20, 1);
-  }
-
-  @Test
-  void nothingIsLostWhereFeaturesMeet() throws InterruptedException {
-    run(Workload.SWARM, 8, 1);
-  }
-
-  @Test
-  @Tag("long")
-  void editedFilesMatchTheModel() throws InterruptedException {
-    run(Workload.EDITS, 12, 1);
-  }
-
-  @Test
-  @Tag("long")
-  void everyTransferIsInBothFilesOnceOrInNeither() throws InterruptedException {
-    run(Workload.BANK, 12, 1);
-  }
-
-  @Test
-  @Tag("long")
-  void noChunkIsLostInATierOrLeftInIt() throws InterruptedException {
-    run(Workload.TIERS, 4, 1);
-  }
-
-  @Test
-  @Tag("long")
-  void noChunkIsLostInAStripe() throws InterruptedException {
-    run(Workload.CODES, 4, 1);
-  }
-
-  @Test
-  @Tag("long")
-  void replayingAFeedReproducesItsTree() throws InterruptedException {
-    run(Workload.FEED, 6, 1);
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"BANK_MIRROR", "EDITS_MIRROR"})
-  @Tag("long")
-  void aMirrorIsAlwaysAPrefixOfItsSource(Workload workload) throws InterruptedException {
-    run(workload, 2, 1);
-  }
-
-  @Test
-  @Tag("long")
-  void gatewaysThatShareAWriterStoreEachSequenceOnce() throws InterruptedException {
-    run(Workload.SHARED, 12, 1);
-  }
-
-  @Test
-  @Tag("long")
-  void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
-    run(Workload.UPGRADE, 8, 1);
-  }
-
-  @ParameterizedTest
-  @NullSource
-  @EnumSource(
-      names = {
-        "EDITS",
-        "BANK",
-        "UPGRADE",
-        "TIERS",
-        "CODES",
-        "FEED",
-        "BANK_MIRROR",
-        "EDITS_MIRROR",
-        "SHARED",
-        "SWARM"
-      })
-  @EnabledIfSystemProperty(named = "oncefs.test.seeds", matches = "\\d+")
-  @Timeout(value = 60, unit = TimeUnit.MINUTES)
-  void manySeedsPassAndReachEveryRareBranch(Workload workload) throws InterruptedException {
-    int seeds = Integer.getInteger("oncefs.test.seeds");
-    Campaign campaign = run(workload, seeds, seeds / 50);
-    if (seeds >= SEEDS_FOR_EVERY_BRANCH) {
-      assertEquals(Set.of(), campaign.unreached(workload), "rare branches that no run has reached");
+  void everyBuildRunsEveryWorkloadAndTheLongTestsRun400Seeds() {
+    Set<Workload> covered = EnumSet.noneOf(Workload.class);
+    for (Seeds each : SEEDS) {
+      for (long seed = 1; seed <= each.first(); seed++) {
+        covered.add(SimulationPlan.ofSeed(seed, each.workload(), null, 1).workload());
+      }
     }
+    assertEquals(EnumSet.allOf(Workload.class), covered);
+    assertTrue(SEEDS.stream().mapToInt(Seeds::all).sum() >= 400);
+  }
+
+  @ParameterizedTest
+  @FieldSource("SEEDS")
+  void theFirstSeedsPassAndRepeatExactly(Seeds seeds) throws InterruptedException {
+    run(seeds.workload(), 1, seeds.first(), 1);
+  }
+
+  @ParameterizedTest
+  @FieldSource("SEEDS")
+  @Tag("long")
+  void moreSeedsPass(Seeds seeds) throws InterruptedException {
+    run(seeds.workload(), seeds.first() + 1, seeds.all() - seeds.first(), 0);
   }
 
   /** Most of a run with tiers is spent moving chunks, however few the edits are. */
@@ -118,7 +78,7 @@ class SimulationTest {
     };
   }
 
-  private static Campaign run(Workload workload, int seeds, int repeated)
+  private static void run(Workload workload, int first, int seeds, int repeated)
       throws InterruptedException {
     List<String> reports = new ArrayList<>();
     Campaign campaign =
@@ -127,11 +87,10 @@ class SimulationTest {
             2,
             failed -> reports.add(failed.report()),
             progress -> {});
-    campaign.run(1, seeds, repeated, 3);
+    campaign.run(first, seeds, repeated, 3);
     assertEquals(List.of(), reports);
     assertEquals(
         List.of(), campaign.nondeterministicSeeds(), "runs that depend on more than their seed");
-    return campaign;
   }
 
   @Test

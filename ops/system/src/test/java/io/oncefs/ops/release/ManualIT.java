@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * and runs each command of a {@code console} block. Every line shown must be printed; {@code ...}
  * stands for others.
  */
-@Tag("full")
+@Tag("long")
 class ManualIT {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(java|console)\n(.*?)^```");
   private static final Pattern CLASS = Pattern.compile("public class (\\w+)");

@@ -73,7 +73,6 @@ class StoredDataIT {
   }
 
   @Test
-  @Tag("full")
   void aKilledClusterStarts() throws Exception {
     installed.unpackFixture(FORMAT_1);
 
@@ -84,7 +83,6 @@ class StoredDataIT {
   }
 
   @Test
-  @Tag("full")
   void aMetadataBackupIsRestored() throws Exception {
     installed.unpackFixture(FORMAT_1);
 
@@ -102,7 +100,6 @@ class StoredDataIT {
   }
 
   @Test
-  @Tag("full")
   void everyFileOperationWorksOnTheData() throws Exception {
     installed.unpackFixture(FORMAT_1);
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
@@ -174,7 +171,6 @@ class StoredDataIT {
   }
 
   @Test
-  @Tag("full")
   void aBackupKeepsSharedChunks() throws Exception {
     installed.unpackFixture(FORMAT_1);
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();

@@ -82,7 +82,6 @@ class StoredFeaturesIT {
 
   /** The backup is from before the chunks were coded, and has the tail of the file open. */
   @Test
-  @Tag("full")
   void aBackupOfFormat8FindsItsStripesAndWaitsForItsTier() throws Exception {
     installed
         .shell(

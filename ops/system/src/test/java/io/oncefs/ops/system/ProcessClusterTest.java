@@ -11,7 +11,6 @@ import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills server processes with {@code kill -9} during appends. This is a smaller {@code oncefs bench
  * verify}.
  */
-@Tag("full")
 class ProcessClusterTest {
   private static final int WRITERS = 4;
   private static final long RECORDS = 8_000;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests recovering masters with lost or damaged directories, by the commands that the errors
  * suggest.
  */
-@Tag("full")
+@Tag("long")
 class ReplaceMasterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the replacement of a master that has lost its disk, and the transfer of snapshots. */
 @Timeout(90)
-@Tag("full")
+@Tag("long")
 public class ReplacementTest {
   private static final RaftSizes SMALL_FILES =
       new RaftSizes(1 << 16, 1 << 14, 1 << 20, 256, 1 << 20);

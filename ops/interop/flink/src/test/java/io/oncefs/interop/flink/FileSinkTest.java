@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs jobs on a MiniCluster, with their checkpoints and their output on OnceFS. */
-@Tag("full")
+@Tag("long")
 class FileSinkTest {
   private static final int RECORDS = 10_000;
   private static final int RECORDS_PER_CHECKPOINT = 1_000;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the packaged connector in real workers, against a real broker. */
-@Tag("full")
+@Tag("long")
 class ConnectWorkerTest {
   private static final int PARTITIONS = 8;
   private static final int RECORDS_PER_STAGE = 20_000;

@@ -29,7 +29,16 @@ class SimulationTest {
 
   static final List<Seeds> SEEDS =
       List.of(
-          new Seeds(null, 20, 200),
+          new Seeds(null, 12, 192),
+          new Seeds(Workload.TAKEOVERS, 1, 1),
+          new Seeds(Workload.LARGE_RECORDS, 1, 1),
+          new Seeds(Workload.SMALL_RECORDS, 1, 1),
+          new Seeds(Workload.CONDITIONS, 1, 1),
+          new Seeds(Workload.SPARSE, 1, 1),
+          new Seeds(Workload.PIPELINED, 1, 1),
+          new Seeds(Workload.ALONE, 1, 1),
+          new Seeds(Workload.IMPATIENT, 1, 1),
+          new Seeds(Workload.DELETIONS, 1, 1),
           new Seeds(Workload.EDITS, 2, 30),
           new Seeds(Workload.BANK, 2, 30),
           new Seeds(Workload.SHARED, 2, 30),
@@ -68,7 +77,7 @@ class SimulationTest {
 
   /** Most of a run with tiers is spent moving chunks, however few the edits are. */
   private static int operationsOf(Workload workload) {
-    if (workload == null) {
+    if (workload == null || workload.rotates()) {
       return OPERATIONS;
     }
     return switch (workload) {

@@ -5,7 +5,6 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.oncefs.common.Limits;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.wire.DeadlineTracker;
@@ -17,14 +16,8 @@ import io.oncefs.wire.Unreachable;
 import io.oncefs.wire.codec.MalformedMessage;
 import io.oncefs.wire.server.CallerAuthentication;
 import io.oncefs.wire.server.ClientAdmission;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +35,6 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     implements DeadlineTracker.Watched {
   /** How many bytes gRPC may buffer before it reports that it is not ready. */
   private static final int SENDING_BYTES = 1 << 20;
-
-  /** The memory that a queued call needs in addition to its bytes. */
-  private static final int OVERHEAD_BYTES = 256;
 
   /**
    * How many messages are requested from gRPC at a time. It delivers no more than were requested,
@@ -70,12 +60,9 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
 
   private volatile MessageBatcher batcher = MessageBatcher.UNBATCHED;
 
-  /** The pending calls, in order. This and the following fields are guarded by the monitor. */
-  private final Map<Long, PendingCall<M, R>> unanswered = new LinkedHashMap<>();
+  /** This and the following fields are guarded by the monitor. */
+  private final CallQueue<M, R> calls;
 
-  private final Queue<PendingCall<M, R>> queued = new ArrayDeque<>();
-  private long queuedBytes;
-  private long nearestDeadlineNanos;
   private boolean sendDue;
   private boolean watched;
   private boolean usedSinceCheck;
@@ -93,6 +80,7 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     this.endpoint = endpoint;
     this.address = address;
     this.channel = channel;
+    this.calls = new CallQueue<>(codec.callsMax());
     this.thread = network.thread();
     this.call =
         Endpoint.newCall(
@@ -129,8 +117,8 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
       if (endReason != null) {
         return false;
       }
-      if (hasCapacityFor(pending)) {
-        accept(pending);
+      if (calls.offer(pending)) {
+        onAccepted();
         return true;
       }
     }
@@ -144,19 +132,7 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     return endReason;
   }
 
-  private boolean hasCapacityFor(PendingCall<M, R> pending) {
-    return unanswered.size() < codec.callsMax()
-        && (queued.isEmpty()
-            || queuedBytes + pending.bytes() + OVERHEAD_BYTES <= Limits.STREAM_QUEUED_BYTES_MAX);
-  }
-
-  private void accept(PendingCall<M, R> pending) {
-    if (unanswered.isEmpty() || pending.deadlineNanos() - nearestDeadlineNanos < 0) {
-      nearestDeadlineNanos = pending.deadlineNanos();
-    }
-    unanswered.put(pending.id(), pending);
-    queued.add(pending);
-    queuedBytes += pending.bytes() + OVERHEAD_BYTES;
+  private void onAccepted() {
     if (!sendDue && call.isReady()) {
       sendDue = true;
       thread.execute(() -> ListenerRunner.run(network.host().faults(), this::sendQueued));
@@ -184,10 +160,10 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
   private synchronized void sendQueued() {
     sendDue = false;
     boolean sent = true;
-    while (sent && endReason == null && !queued.isEmpty() && call.isReady()) {
+    while (sent && endReason == null && calls.hasUnsent() && call.isReady()) {
       // Set before gRPC calls onReady, because from now on a failure leaves the outcome unknown.
       connected = true;
-      sent = send(batcher.take(queued, PendingCall::bytes, this::messageOf, codec::combine));
+      sent = send(calls.takeMessage(batcher, codec::combine));
     }
   }
 
@@ -201,11 +177,6 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     } catch (OutOfMemoryError noMemory) {
       return false;
     }
-  }
-
-  private M messageOf(PendingCall<M, R> outgoing) {
-    queuedBytes -= outgoing.bytes() + OVERHEAD_BYTES;
-    return outgoing.takeMessage();
   }
 
   @Override
@@ -227,7 +198,7 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     PendingCall<M, R> answered;
     synchronized (this) {
       connected = true;
-      answered = unanswered.remove(codec.idOf(answer));
+      answered = calls.takeAnswered(codec.idOf(answer));
     }
     if (answered == null) {
       // The call has already timed out.
@@ -281,24 +252,19 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
         return;
       }
       endReason = detail;
-      abandoned = new ArrayList<>(unanswered.values());
-      unanswered.clear();
-      queued.clear();
-      queuedBytes = 0;
+      abandoned = calls.takeAll();
     }
     failAll(abandoned, failure, detail);
   }
 
   @Override
   public boolean expire(long nowNanos) {
-    List<PendingCall<M, R>> overdue = new ArrayList<>();
+    List<PendingCall<M, R>> overdue;
     boolean waiting;
     synchronized (this) {
-      if (!unanswered.isEmpty() && nowNanos - nearestDeadlineNanos >= 0) {
-        takeOverdue(nowNanos, overdue);
-      }
+      overdue = calls.takeOverdue(nowNanos);
       // Stays watched for one more tick, so that consecutive calls do not each start a timer.
-      waiting = !unanswered.isEmpty() || usedSinceCheck;
+      waiting = !calls.isEmpty() || usedSinceCheck;
       usedSinceCheck = false;
       watched = waiting;
     }
@@ -308,27 +274,7 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     return waiting;
   }
 
-  private void takeOverdue(long nowNanos, List<PendingCall<M, R>> overdue) {
-    long nearest = Long.MAX_VALUE;
-    for (Iterator<PendingCall<M, R>> each = unanswered.values().iterator(); each.hasNext(); ) {
-      PendingCall<M, R> pending = each.next();
-      long left = pending.deadlineNanos() - nowNanos;
-      if (left <= 0) {
-        each.remove();
-        overdue.add(pending);
-      }
-      nearest = left <= 0 ? nearest : Math.min(nearest, left);
-    }
-    nearestDeadlineNanos = nowNanos + nearest;
-    queued.removeIf(
-        pending -> {
-          boolean withdrawn = !unanswered.containsKey(pending.id());
-          queuedBytes -= withdrawn ? pending.bytes() + OVERHEAD_BYTES : 0;
-          return withdrawn;
-        });
-  }
-
-  private void failAll(Collection<PendingCall<M, R>> calls, CallFailure failure, String detail) {
-    network.loop().execute(() -> calls.forEach(each -> each.fail(failure, detail)));
+  private void failAll(Collection<PendingCall<M, R>> failed, CallFailure failure, String detail) {
+    network.loop().execute(() -> failed.forEach(each -> each.fail(failure, detail)));
   }
 }

@@ -113,22 +113,22 @@ public final class ChunkServer implements AutoCloseable {
     return metrics.counter("chunkserver.connections-refused{port=" + port + "}");
   }
 
-  /** Returns null if the bulk port is unavailable. Large reads then use gRPC. */
+  /** Returns null if the bulk port is unavailable. Bulk data then uses gRPC. */
   private @Nullable BulkServer listenForBulk(
       BindAddress grpcAddress, DescriptorBudget budget, Clock clock) {
     if (config.httpPort() == grpcAddress.port() + BulkServer.PORT_OFFSET) {
       LOG.warn(
-          "large reads will use gRPC, which is slower: the admin HTTP is configured on the bulk"
+          "large transfers will use gRPC, which is slower: the admin HTTP is configured on the bulk"
               + " port");
       return null;
     }
     ConnectionLimit limit =
         new ConnectionLimit(
-            "connections for large reads", budget.bulkConnections(), clock, refusals("bulk")::inc);
+            "connections to the bulk port", budget.bulkConnections(), clock, refusals("bulk")::inc);
     try {
       return BulkServer.start(network, grpcAddress, service, limit, budget.sentFiles());
     } catch (CannotListen taken) {
-      LOG.warn("large reads will use gRPC, which is slower: {}", taken.getMessage());
+      LOG.warn("large transfers will use gRPC, which is slower: {}", taken.getMessage());
       return null;
     }
   }
@@ -209,7 +209,9 @@ public final class ChunkServer implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (!closed) {
-      closeBulk();
+      if (bulkServer != null) {
+        bulkServer.close();
+      }
       server.close();
       shutDown();
     }
@@ -221,15 +223,11 @@ public final class ChunkServer implements AutoCloseable {
    */
   public synchronized void kill() {
     if (!closed) {
-      closeBulk();
+      if (bulkServer != null) {
+        bulkServer.kill();
+      }
       server.kill();
       shutDown();
-    }
-  }
-
-  private void closeBulk() {
-    if (bulkServer != null) {
-      bulkServer.close();
     }
   }
 

@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
  * Divides a server's file descriptors among their uses, so that no use can starve another.
  *
  * <p>The store's files and admin HTTP get their shares first. Half of the rest is for clients and a
- * sixth each for the second port (large reads or Raft), for connections from other servers, and for
+ * sixth each for the second port (bulk data or Raft), for connections from other servers, and for
  * connections to them. The last share is not enforced: the size of the cluster bounds it.
  *
  * @param spare descriptors that are left beside those that every server holds
@@ -80,7 +80,7 @@ public record DescriptorBudget(int spare) {
     return clientConnections() + connections() / 6;
   }
 
-  /** Connections to a chunkserver's port for large reads. */
+  /** Connections to a chunkserver's bulk port. */
   public int bulkConnections() {
     return connections() / 6;
   }

@@ -7,12 +7,19 @@ import io.grpc.netty.shaded.io.netty.channel.RecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 
 /**
- * Provides the network buffers of gRPC connections, and of a client's large reads. Netty's default
- * allocator does not pool large buffers if the heap is 512 MiB or less.
+ * Provides the network buffers of gRPC and bulk connections. Netty's default allocator does not
+ * pool large buffers if the heap is 512 MiB or less.
  */
 public final class BufferAllocator {
   private static final int PAGE_BYTES = 8 << 10;
   private static final int ARENAS = 1;
+
+  /**
+   * A slab would otherwise begin 16 bytes into a page. On AMD's processors, the kernel takes six
+   * times as long to copy a page of a file to such an address.
+   */
+  private static final int ALIGNMENT_BYTES = 64;
+
   private static final long SLAB_BYTES_MIN = 2 << 20;
   private static final long SLAB_BYTES_MAX = 16 << 20;
 
@@ -47,7 +54,8 @@ public final class BufferAllocator {
         order,
         PooledByteBufAllocator.defaultSmallCacheSize(),
         PooledByteBufAllocator.defaultNormalCacheSize(),
-        PooledByteBufAllocator.defaultUseCacheForAllThreads());
+        PooledByteBufAllocator.defaultUseCacheForAllThreads(),
+        PlatformDependent.hasAlignDirectByteBuffer() ? ALIGNMENT_BYTES : 0);
   }
 
   /**

@@ -1,24 +1,38 @@
 package io.oncefs.wire;
 
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelConfig;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundInvoker;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.oncefs.common.InvariantBroken;
+import io.oncefs.common.Limits;
 import io.oncefs.wire.codec.MalformedMessage;
+import io.oncefs.wire.proto.ChunkCall;
+import io.oncefs.wire.proto.Id128Proto;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Frames one end of a large-read connection. The protocol lets a server send bytes straight from a
- * file, and a client receive them with one copy.
+ * Frames one end of a connection to the bulk port. Unlike HTTP/2, the protocol does not cut a large
+ * message into pieces. A server can send bytes straight from a file, and each end receives them
+ * with one copy.
  *
  * <p>The server sends its hello first, and the client answers. A client therefore sends nothing to
- * another program on that port, which might keep a thread waiting. Calls and replies follow in any
- * order.
+ * another program on that port, which might keep a thread waiting. The server dispatches the calls
+ * in order, and replies in any order.
+ *
+ * <p>Servers before version 0.3.0 refuse every call but a read. To tell them from later ones, a
+ * client sends a <em>probe</em>, which is a call with the id 0, an empty target and no request. A
+ * server that takes every call answers it with {@code Done}.
  *
  * <pre>
  * hello   = "oncefs" %x00.01
@@ -37,6 +51,10 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
   /** The offset of the bulk port from a chunkserver's gRPC port. */
   public static final int PORT_OFFSET = 1;
 
+  /** No other call of this client has its id. */
+  protected static final ChunkCall PROBE =
+      ChunkCall.newBuilder().setTarget(Id128Proto.getDefaultInstance()).build();
+
   /** The kernel closes the connection if sent data stays unacknowledged for this long. */
   private static final int SILENCE_MILLIS_MAX = 10_000;
 
@@ -48,7 +66,10 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
 
   private static final long HELLO = 0x6f6e_6365_6673_0001L;
   private static final int HEAD_BYTES = Long.BYTES;
-  private static final int MESSAGE_BYTES_MAX = 64 << 10;
+
+  /** A longer message counts as incomplete while it arrives, and may get its memory in steps. */
+  private static final int SHORT_BYTES_MAX = 64 << 10;
+
   private static final byte[] NONE = {};
 
   private enum Part {
@@ -71,6 +92,7 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
 
   private int filled;
   private byte[] message = NONE;
+  private int messageBytes;
   private int contentBytes;
 
   public BulkFrameHandler(int contentBytesMax) {
@@ -88,12 +110,38 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
     return Unpooled.copyLong(HELLO);
   }
 
-  /** Encodes a frame without its content. */
-  public static ByteBuf frameHeader(MessageLite message, int contentBytes) {
-    byte[] bytes = message.toByteArray();
-    return Unpooled.wrappedBuffer(
-        ByteBuffer.allocate(HEAD_BYTES).putInt(bytes.length).putInt(contentBytes).flip(),
-        ByteBuffer.wrap(bytes));
+  /** Whether a long message gets all its memory before it has arrived, which saves copies. */
+  protected boolean allocatesAtOnce(int bytes) {
+    return true;
+  }
+
+  /** Called when the memory that an incomplete message takes has changed. */
+  protected void onIncompleteBytes(int bytes) {}
+
+  /** Encodes a frame without its content, into a buffer that a socket can send as it is. */
+  public static ByteBuf frameHeader(
+      ByteBufAllocator allocator, MessageLite message, int contentBytes) {
+    int size = message.getSerializedSize();
+    ByteBuf frame = allocator.directBuffer(HEAD_BYTES + size).writeInt(size).writeInt(contentBytes);
+    try {
+      CodedOutputStream out = CodedOutputStream.newInstance(frame.nioBuffer(HEAD_BYTES, size));
+      message.writeTo(out);
+      out.flush();
+    } catch (IOException impossible) {
+      frame.release();
+      throw new InvariantBroken("a message exceeds its own size: " + impossible);
+    }
+    return frame.writerIndex(HEAD_BYTES + size);
+  }
+
+  /**
+   * Keeps TLS, if there is any, from cutting and copying what is written into buffers of 16 KiB.
+   */
+  protected static void encryptWholeBuffers(ChannelHandlerContext context) {
+    SslHandler tls = context.pipeline().get(SslHandler.class);
+    if (tls != null) {
+      tls.setWrapDataSize(0);
+    }
   }
 
   /** Sends a message. A failure closes the connection, which fails the pending calls. */
@@ -126,7 +174,7 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
         .schedule(
             () -> {
               if (part == Part.HELLO) {
-                end(context);
+                disconnect(context);
               }
             },
             GREETING_SECONDS_MAX,
@@ -141,12 +189,15 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
         int count = Math.min(partBuffer.length - filled, bytes.readableBytes());
         bytes.readBytes(partBuffer, filled, count);
         filled += count;
-        if (filled == partBuffer.length) {
+        if (filled == partBuffer.length && part == Part.MESSAGE && filled < messageBytes) {
+          partBuffer = Arrays.copyOf(partBuffer, Math.min(messageBytes, 2 * filled));
+          onIncompleteBytes(partBuffer.length);
+        } else if (filled == partBuffer.length) {
           onPartComplete(context);
         }
       }
     } catch (MalformedMessage malformed) {
-      end(context);
+      disconnect(context);
     } finally {
       bytes.release();
     }
@@ -159,21 +210,24 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
           read(Part.HEAD, head);
           onHello(context);
         } else {
-          end(context);
+          disconnect(context);
         }
       }
       case HEAD -> {
-        int messageBytes = ByteBuffer.wrap(head).getInt();
+        messageBytes = ByteBuffer.wrap(head).getInt();
         contentBytes = ByteBuffer.wrap(head).getInt(Integer.BYTES);
-        if (isWithin(1, MESSAGE_BYTES_MAX, messageBytes)
+        if (isWithin(1, Limits.MESSAGE_BYTES_MAX, messageBytes)
             && isWithin(0, contentBytesMax, contentBytes)) {
-          message = new byte[messageBytes];
-          read(Part.MESSAGE, message);
+          readMessage();
         } else {
-          end(context);
+          disconnect(context);
         }
       }
       case MESSAGE -> {
+        message = partBuffer;
+        if (messageBytes > SHORT_BYTES_MAX) {
+          onIncompleteBytes(0);
+        }
         if (contentBytes == 0) {
           onFrameComplete(context, NONE);
         } else {
@@ -182,6 +236,15 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
       }
       case CONTENT -> onFrameComplete(context, partBuffer);
       case END -> {}
+    }
+  }
+
+  private void readMessage() {
+    if (messageBytes <= SHORT_BYTES_MAX) {
+      read(Part.MESSAGE, new byte[messageBytes]);
+    } else {
+      read(Part.MESSAGE, new byte[allocatesAtOnce(messageBytes) ? messageBytes : SHORT_BYTES_MAX]);
+      onIncompleteBytes(partBuffer.length);
     }
   }
 
@@ -203,14 +266,16 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
     return value >= minimum && value <= maximum;
   }
 
-  private void end(ChannelHandlerContext context) {
+  /** Drops an incomplete frame, and closes the connection. */
+  protected final void disconnect(ChannelHandlerContext context) {
     read(Part.END, NONE);
+    onIncompleteBytes(0);
     close(context);
   }
 
   /** Closes the broken connection, which fails the pending calls. */
   @Override
   public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    end(context);
+    disconnect(context);
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.buffer.UnpooledByteBufAllocator;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.CallContext;
@@ -23,7 +24,6 @@ import io.oncefs.protocol.rpc.ReadAnswer;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.wire.Loopback.Outcome;
-import io.oncefs.wire.codec.ChunkReplyCodec;
 import io.oncefs.wire.codec.ChunkRequestCodec;
 import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.BulkServer;
@@ -64,7 +64,9 @@ class BulkTransportTest {
   private int port;
   private BulkServer server;
 
-  /** Serves the reads that arrive at the bulk port, and refuses all requests over gRPC. */
+  /**
+   * Serves the reads that may use a file, which arrive at the bulk port, and refuses all others.
+   */
   private final class Service implements ChunkService {
     private volatile BiConsumer<Read, ReadAnswer> reads = this::lend;
 
@@ -328,7 +330,10 @@ class BulkTransportTest {
 
   private static byte[] frame(long id, ChunkRequest request) {
     return ByteBufUtil.getBytes(
-        BulkFrameHandler.frameHeader(ChunkRequestCodec.write(id, SampleValues.STORE, request), 0));
+        BulkFrameHandler.frameHeader(
+            UnpooledByteBufAllocator.DEFAULT,
+            ChunkRequestCodec.write(id, SampleValues.STORE, request),
+            0));
   }
 
   @Test
@@ -337,22 +342,6 @@ class BulkTransportTest {
     assertThrows(
         CannotListen.class,
         () -> BulkServer.start(loopback.network, highest, service, limit, 1).close());
-  }
-
-  @Test
-  void refusesOtherRequestsThanReads() throws Exception {
-    try (Socket client = greetedSocket()) {
-      client.getOutputStream().write(frame(1, Loopback.fence(1)));
-      DataInputStream in = new DataInputStream(client.getInputStream());
-      byte[] message = new byte[in.readInt()];
-      assertEquals(0, in.readInt());
-      in.readFully(message);
-      Refused refused =
-          assertInstanceOf(
-              Refused.class,
-              ChunkReplyCodec.read(io.oncefs.wire.proto.ChunkAnswer.parseFrom(message)));
-      assertEquals(Refused.Code.INVALID, refused.code());
-    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.Limits;
@@ -15,30 +16,29 @@ import io.oncefs.common.Slice;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.wire.BufferAllocator;
 import io.oncefs.wire.BulkFrameHandler;
 import io.oncefs.wire.DeadlineTracker;
 import io.oncefs.wire.ListenerRunner;
 import io.oncefs.wire.Network;
-import io.oncefs.wire.RawMarshaller;
 import io.oncefs.wire.TcpKeepalive;
 import io.oncefs.wire.codec.ChunkReplyCodec;
 import io.oncefs.wire.codec.MalformedMessage;
 import io.oncefs.wire.proto.ChunkAnswer;
 import io.oncefs.wire.proto.ChunkCall;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's end of one connection for large reads. It accepts calls from the server's hello
- * until it breaks, and then fails the pending ones.
+ * The client's end of one connection to a bulk port. It carries the calls of one lane in order,
+ * from the server's greeting until it breaks, and then fails the pending ones. The socket gets only
+ * as much as it can send soon. The rest waits in a {@link CallQueue}.
  */
 final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.Watched {
   private static final int CONNECT_MILLIS_MAX = 5_000;
@@ -46,35 +46,61 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
   /** The pause after a failed connection. A server without a bulk port rarely gains one. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** If a call times out and nothing has arrived for this long, the connection is closed. */
-  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  /** If a read times out and nothing has arrived for this long, the connection is closed. */
+  private static final long READ_SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+  /** The same for the other lanes, whose late replies are still useful. */
+  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+  /** Further calls are encoded only while the socket's buffers hold less than the upper mark. */
+  private static final WriteBufferWaterMark SENDING_BYTES =
+      new WriteBufferWaterMark(256 << 10, 512 << 10);
+
+  private static final ChunkClientCodec CODEC = new ChunkClientCodec();
 
   /** The size of a socket read. With less, both ends wait for each other more often. */
   private static final int RECEIVED_BYTES = 1 << 20;
 
+  private enum State {
+    CONNECTING,
+    /** The server has sent its hello, and answers reads. */
+    GREETED,
+    /** The server has answered that it takes every call. */
+    PROBED,
+    /** It accepts the calls of its lane, but keeps them behind those that were sent over gRPC. */
+    HOLDING,
+    OPEN,
+    ENDED
+  }
+
   private final Network network;
   private final String address;
 
-  /** This and the following fields are guarded by the monitor. */
-  private final Map<Long, PendingCall<ChunkCall, ChunkReply>> unanswered = new HashMap<>();
+  /** Whether it carries the lane of reads, whose order does not matter. */
+  private final boolean forReads;
 
+  /** This and the following fields are guarded by the monitor. */
+  private final CallQueue<ChunkCall, ChunkReply> calls = new CallQueue<>(CODEC.callsMax());
+
+  private State state = State.CONNECTING;
   private @Nullable Channel channel;
-  private boolean greeted;
-  private boolean ended;
+  private boolean sendDue;
   private long retryAtNanos;
 
   /** When bytes last arrived, or when the idle connection got a call. */
   private long lastReadNanos;
 
-  private BulkConnection(Network network, String address) {
+  private BulkConnection(Network network, String address, boolean forReads) {
     super(Limits.READ_BYTES_MAX);
     this.network = network;
     this.address = address;
+    this.forReads = forReads;
   }
 
   /** Starts to connect in the background. */
-  static BulkConnection open(Network network, String address) {
-    BulkConnection connection = new BulkConnection(network, address);
+  static BulkConnection open(Network network, String address, ChunkRequest.Lane lane) {
+    BulkConnection connection =
+        new BulkConnection(network, address, lane == ChunkRequest.Lane.READ);
     network.lookups().execute(connection::connect);
     return connection;
   }
@@ -90,8 +116,12 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
               .option(ChannelOption.TCP_NODELAY, true)
               .option(ChannelOption.ALLOCATOR, BufferAllocator.POOL)
               .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
+              .option(ChannelOption.WRITE_BUFFER_WATER_MARK, SENDING_BYTES)
               .option(
-                  ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(RECEIVED_BYTES))
+                  ChannelOption.RECVBUF_ALLOCATOR,
+                  forReads
+                      ? new FixedRecvByteBufAllocator(RECEIVED_BYTES)
+                      : BufferAllocator.forRequests())
               .handler(network.credentials().connectsWithTls() ? withTls(server) : this);
       ChannelFuture connecting =
           bootstrap.connect(new InetSocketAddress(server.host(), server.port()));
@@ -134,14 +164,17 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
   }
 
   private synchronized boolean hasEnded() {
-    return ended;
+    return state == State.ENDED;
   }
 
   @Override
   protected synchronized void onHello(ChannelHandlerContext context) {
-    // The hello must precede all calls, which are sent once the flag is set.
-    send(context, hello());
-    greeted = true;
+    if (state == State.CONNECTING) {
+      encryptWholeBuffers(context);
+      send(context, hello());
+      send(context, frameHeader(context.alloc(), PROBE, 0));
+      state = State.GREETED;
+    }
   }
 
   /**
@@ -149,26 +182,93 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
    *
    * @return false if this connection cannot take it now. The call is then unchanged.
    */
-  boolean offer(PendingCall<ChunkCall, ChunkReply> pending) {
-    Channel to;
-    synchronized (this) {
-      to = channel;
-      if (to == null || !greeted || ended || unanswered.size() >= Limits.STREAM_CALLS_MAX) {
-        return false;
-      }
-      if (unanswered.isEmpty()) {
-        lastReadNanos = network.host().clock().nanos();
-      }
-      unanswered.put(pending.id(), pending);
+  synchronized boolean offer(PendingCall<ChunkCall, ChunkReply> pending, ChunkRequest request) {
+    boolean accepts =
+        switch (state) {
+          case GREETED -> request instanceof ChunkRequest.Read;
+          case HOLDING, OPEN -> true;
+          case CONNECTING, PROBED, ENDED -> false;
+        };
+    if (!accepts) {
+      return false;
     }
-    send(to, frameHeader(pending.takeMessage(), 0));
-    network.deadlines().watch(this);
+    if (calls.isEmpty()) {
+      lastReadNanos = network.host().clock().nanos();
+    }
+    if (calls.offer(pending)) {
+      scheduleSend();
+      network.deadlines().watch(this);
+    } else {
+      network.loop().execute(() -> CODEC.overloaded(pending, address));
+    }
     return true;
+  }
+
+  /**
+   * Starts to accept the calls of an ordered lane, if the server takes them. They wait for {@link
+   * #release}.
+   *
+   * @return whether this call has started it
+   */
+  synchronized boolean startHolding() {
+    boolean starts = state == State.PROBED;
+    if (starts) {
+      state = State.HOLDING;
+    }
+    return starts;
+  }
+
+  /** Sends the held calls, because the server has dispatched all that preceded them. */
+  synchronized void release() {
+    if (state == State.HOLDING) {
+      state = State.OPEN;
+      scheduleSend();
+    }
+  }
+
+  private void scheduleSend() {
+    Channel to = Objects.requireNonNull(channel);
+    if (!sendDue && to.isWritable()) {
+      sendDue = true;
+      try {
+        to.eventLoop().execute(() -> sendQueued(to));
+      } catch (RejectedExecutionException stopped) {
+        // The channel was closed with its thread, which fails the calls.
+      }
+    }
+  }
+
+  @Override
+  public synchronized void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (calls.hasUnsent()) {
+      scheduleSend();
+    }
+  }
+
+  /**
+   * Runs on the connection's network thread. It encodes without the lock, because that copies the
+   * payload.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private void sendQueued(Channel to) {
+    try {
+      for (ChunkCall next = takeNext(to); next != null; next = takeNext(to)) {
+        to.write(frameHeader(to.alloc(), next, 0), to.voidPromise());
+      }
+      to.flush();
+    } catch (OutOfMemoryError noMemory) {
+      end("no network memory is available");
+    }
+  }
+
+  private synchronized @Nullable ChunkCall takeNext(Channel to) {
+    sendDue = state != State.HOLDING && calls.hasUnsent() && to.isWritable();
+    return sendDue ? calls.takeMessage() : null;
   }
 
   /** Whether it has ended, and a new connection may be tried. */
   synchronized boolean isReplaceable() {
-    return ended && network.host().clock().nanos() - retryAtNanos >= 0;
+    return hasEnded() && network.host().clock().nanos() - retryAtNanos >= 0;
   }
 
   @Override
@@ -179,10 +279,13 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
   @Override
   protected void onFrame(ChannelHandlerContext context, byte[] message, byte[] content)
       throws MalformedMessage {
-    ChunkAnswer answer = RawMarshaller.read(ChunkAnswer.parser(), message);
+    ChunkAnswer answer = CODEC.parse(message);
     PendingCall<ChunkCall, ChunkReply> answered;
     synchronized (this) {
-      answered = unanswered.remove(answer.getId());
+      if (answer.getId() == PROBE.getId() && answer.hasDone() && state == State.GREETED) {
+        state = forReads ? State.OPEN : State.PROBED;
+      }
+      answered = calls.takeAnswered(answer.getId());
     }
     if (answered != null) {
       ListenerRunner.run(network.host().faults(), () -> deliver(answered, answer, content));
@@ -205,39 +308,40 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
 
   @Override
   public boolean expire(long nowNanos) {
-    List<PendingCall<ChunkCall, ChunkReply>> overdue = new ArrayList<>(0);
+    List<PendingCall<ChunkCall, ChunkReply>> overdue;
     boolean waiting;
     boolean silent;
     synchronized (this) {
-      unanswered
-          .values()
-          .removeIf(each -> each.deadlineNanos() - nowNanos <= 0 && overdue.add(each));
-      waiting = !unanswered.isEmpty();
-      silent = !overdue.isEmpty() && nowNanos - lastReadNanos >= SILENCE_NANOS_MAX;
-      // Treats it as never established, so that the next connection waits for the pause.
-      greeted &= !silent;
+      overdue = calls.takeOverdue(nowNanos);
+      waiting = !calls.isEmpty();
+      silent = nowNanos - lastReadNanos >= (forReads ? READ_SILENCE_NANOS_MAX : SILENCE_NANOS_MAX);
     }
     failAll(overdue, CallFailure.TIMEOUT, "no answer from " + address + " in time");
-    if (silent) {
-      end("the server has stopped responding");
+    if (silent && !overdue.isEmpty()) {
+      end("the server has stopped responding", true);
     }
     return waiting;
   }
 
   /** Closes the connection, and fails every pending call. */
   void end(String reason) {
+    end(reason, false);
+  }
+
+  private void end(String reason, boolean silent) {
     List<PendingCall<ChunkCall, ChunkReply>> abandoned;
     Channel open;
     synchronized (this) {
-      if (ended) {
+      if (hasEnded()) {
         return;
       }
-      ended = true;
+      // A reader's connection that worked is replaced at once. A writer's may have been closed for
+      // lack of memory, and a second failure in a row would seal its chunk.
+      boolean atOnce = forReads && !silent && state != State.CONNECTING;
+      retryAtNanos = network.host().clock().nanos() + (atOnce ? 0 : RETRY_NANOS);
+      state = State.ENDED;
       open = channel;
-      // A connection that worked is replaced at once.
-      retryAtNanos = network.host().clock().nanos() + (greeted ? 0 : RETRY_NANOS);
-      abandoned = new ArrayList<>(unanswered.values());
-      unanswered.clear();
+      abandoned = calls.takeAll();
     }
     if (open != null) {
       close(open);
@@ -246,9 +350,9 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
   }
 
   private void failAll(
-      Collection<PendingCall<ChunkCall, ChunkReply>> calls, CallFailure failure, String detail) {
-    if (!calls.isEmpty()) {
-      network.loop().execute(() -> calls.forEach(each -> each.fail(failure, detail)));
+      List<PendingCall<ChunkCall, ChunkReply>> failed, CallFailure failure, String detail) {
+    if (!failed.isEmpty()) {
+      network.loop().execute(() -> failed.forEach(each -> each.fail(failure, detail)));
     }
   }
 }

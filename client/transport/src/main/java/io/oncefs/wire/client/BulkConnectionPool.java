@@ -1,54 +1,125 @@
 package io.oncefs.wire.client;
 
 import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.ChunkRequest.Read;
+import io.oncefs.protocol.ChunkRequest.Lane;
+import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.proto.ChunkCall;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a client's large-read connections, one per chunkserver. They are opened in the background,
- * and reads use gRPC until then.
+ * Sends bulk data over connections to the bulk ports, one for each destination and lane. The first
+ * large call opens a connection in the background. Calls use gRPC until it is ready, and whenever
+ * there is none.
+ *
+ * <p>Reads may overtake each other, so only the large ones use the connection. Appends and prepares
+ * must stay in order, so their whole lane moves. The last call over gRPC is then a barrier: an
+ * empty call, which a server refuses after it has dispatched all earlier ones. The connection sends
+ * nothing before that refusal has arrived.
  */
 final class BulkConnectionPool {
-  /** A smaller read is not worth a connection. */
-  private static final int READ_BYTES_MIN = 128 << 10;
+  /** A smaller call is not worth a connection. */
+  private static final int LARGE_BYTES = 128 << 10;
+
+  private static final long BARRIER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Network network;
-  private final Map<String, BulkConnection> byAddress = new ConcurrentHashMap<>();
-  private boolean closed;
+  private final BiConsumer<LaneKey, PendingCall<ChunkCall, ChunkReply>> grpc;
+  private final LongSupplier ids;
+  private final Map<LaneKey, BulkConnection> connections = new ConcurrentHashMap<>();
+  private volatile boolean closed;
 
-  BulkConnectionPool(Network network) {
+  /**
+   * @param grpc sends a call over gRPC, and runs no listener before it returns
+   * @param ids returns an unused id for a call
+   */
+  BulkConnectionPool(
+      Network network,
+      BiConsumer<LaneKey, PendingCall<ChunkCall, ChunkReply>> grpc,
+      LongSupplier ids) {
     this.network = network;
+    this.grpc = grpc;
+    this.ids = ids;
   }
 
-  /** Sends the call if it is a large read and a connection is ready, and returns whether it did. */
-  boolean offer(String address, ChunkRequest request, PendingCall<ChunkCall, ChunkReply> call) {
-    if (!(request instanceof Read read) || read.max() < READ_BYTES_MIN || read.waitMillis() > 0) {
-      return false;
+  /** Sends a call over its lane's connection, or else over gRPC. */
+  void send(LaneKey key, ChunkRequest request, PendingCall<ChunkCall, ChunkReply> call) {
+    boolean large = isLarge(request, call);
+    if (key.lane() == Lane.CONTROL || (key.lane() == Lane.READ && !large)) {
+      grpc.accept(key, call);
+      return;
     }
-    BulkConnection connection = byAddress.get(address);
-    if (connection != null && connection.offer(call)) {
-      return true;
+    // The map locks the key meanwhile, so no call can slip in behind a barrier.
+    BulkConnection used =
+        connections.compute(
+            key,
+            (same, connection) ->
+                connection != null && connection.offer(call, request)
+                    ? connection
+                    : sendOverGrpc(key, call, large, connection));
+    if (closed && used != null) {
+      used.end("this client is closed");
     }
+  }
+
+  private static boolean isLarge(ChunkRequest request, PendingCall<ChunkCall, ChunkReply> call) {
+    if (request instanceof ChunkRequest.Read read) {
+      return read.max() >= LARGE_BYTES && read.waitMillis() == 0;
+    }
+    return (request instanceof ChunkRequest.FetchBatches fetch ? fetch.maxBytes() : call.bytes())
+        >= LARGE_BYTES;
+  }
+
+  /** Returns the connection for the lane's next call, or null if it needs none. */
+  private @Nullable BulkConnection sendOverGrpc(
+      LaneKey key,
+      PendingCall<ChunkCall, ChunkReply> call,
+      boolean large,
+      @Nullable BulkConnection connection) {
+    grpc.accept(key, call);
     if (connection == null || connection.isReplaceable()) {
-      open(address);
+      return large && !closed ? open(key) : null;
     }
-    return false;
+    if (connection.startHolding()) {
+      grpc.accept(key, barrier(connection));
+    }
+    return connection;
   }
 
-  private synchronized void open(String address) {
-    if (!closed) {
-      byAddress.values().removeIf(BulkConnection::isReplaceable);
-      byAddress.computeIfAbsent(address, to -> BulkConnection.open(network, to));
-    }
+  private BulkConnection open(LaneKey key) {
+    network.loop().execute(() -> connections.values().removeIf(BulkConnection::isReplaceable));
+    return BulkConnection.open(network, key.to().address(), key.lane());
+  }
+
+  private PendingCall<ChunkCall, ChunkReply> barrier(BulkConnection holding) {
+    ChunkCall empty = ChunkCall.newBuilder().setId(ids.getAsLong()).build();
+    return new PendingCall<>(
+        empty.getId(),
+        empty,
+        empty.getSerializedSize(),
+        network.host().clock().nanos() + BARRIER_TIMEOUT_NANOS,
+        CallListener.of(
+            reply -> {
+              // Any other refusal comes from this process, which has not sent the barrier.
+              if (reply instanceof Refused refused && refused.code() == Refused.Code.INVALID) {
+                holding.release();
+              } else {
+                holding.end("it is not keeping up");
+              }
+            },
+            (failure, detail) -> holding.end(detail)));
   }
 
   /** Closes all connections, and fails their pending calls. */
-  synchronized void close() {
+  void close() {
     closed = true;
-    byAddress.values().forEach(each -> each.end("this client is closed"));
+    connections.values().forEach(each -> each.end("this client is closed"));
   }
 }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends requests to chunkservers over gRPC, with one stream for each destination and lane. Each
  * lane has its own connection, because the streams of a connection share its flow control window,
- * and a stalled lane would block the others. Large reads use a separate protocol ({@code
- * BulkFrameHandler}).
+ * and a stalled lane would block the others. Bulk data uses a separate protocol where it can
+ * ({@link BulkConnectionPool}).
  *
  * <p>Replies are delivered on a network thread, and failures on the network's loop, but neither
  * inside {@link #call}. A request over {@link Limits#MESSAGE_BYTES_MAX} is refused locally as too
@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
   private static final long TIMEOUT_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
-
-  private record LaneKey(Destination to, ChunkRequest.Lane lane) {}
 
   private record EndpointKey(String address, ChunkRequest.Lane lane) {}
 
@@ -69,7 +67,7 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
     this.tokens = tokens;
     this.network = network;
     this.streams = new CallStreamPool<>(network, new ChunkClientCodec(), Limits.MESSAGE_BYTES_MAX);
-    this.bulk = new BulkConnectionPool(network);
+    this.bulk = new BulkConnectionPool(network, this::sendOverGrpc, lastId::incrementAndGet);
   }
 
   @Override
@@ -90,11 +88,12 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
     long deadline = now + Math.min(timeoutNanos, TIMEOUT_NANOS_MAX);
     PendingCall<ChunkCall, ChunkReply> call =
         new PendingCall<>(message.getId(), message, bytes, deadline, listener);
-    if (bulk.offer(to.address(), request, call)) {
-      return;
-    }
-    ChunkRequest.Lane lane = request.lane();
-    streams.send(new LaneKey(to, lane), new EndpointKey(to.address(), lane), to.address(), call);
+    bulk.send(new LaneKey(to, request.lane()), request, call);
+  }
+
+  private void sendOverGrpc(LaneKey key, PendingCall<ChunkCall, ChunkReply> call) {
+    String address = key.to().address();
+    streams.send(key, new EndpointKey(address, key.lane()), address, call);
   }
 
   private ChunkCall message(Destination to, ChunkRequest request) {

@@ -7,10 +7,13 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
+import io.grpc.netty.shaded.io.netty.handler.flush.FlushConsolidationHandler;
+import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.oncefs.common.HostPort;
 import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.runtime.ConnectionLimit;
+import io.oncefs.wire.BufferAllocator;
 import io.oncefs.wire.BulkFrameHandler;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.TcpKeepalive;
@@ -20,29 +23,41 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * Serves large reads, one port above a chunkserver's {@link GrpcServer}. Clients that cannot
- * connect here read over gRPC.
+ * Serves the calls that carry bulk data, one port above a chunkserver's {@link GrpcServer}. Clients
+ * that cannot connect here use gRPC.
  */
 public final class BulkServer implements AutoCloseable {
   /** The offset of this port from the chunkserver's gRPC port. */
   public static final int PORT_OFFSET = BulkFrameHandler.PORT_OFFSET;
 
-  /** The unsent replies of all clients may take one part in this many of the network's memory. */
+  /**
+   * The unsent replies and incomplete calls of all clients may take one part in this many of the
+   * network's memory.
+   */
   private static final int UNSENT_SHARE = 4;
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
-  private final ChannelGroup channels;
+  private static final long FINISH_MILLIS_MAX = 2_000;
 
-  private BulkServer(ChannelGroup channels) {
+  /** Replies that are ready together share one system call, up to this many. */
+  private static final int REPLIES_PER_FLUSH_MAX = 256;
+
+  private final ChannelGroup channels;
+  private final Channel listener;
+  private final Set<BulkServerHandler> connections;
+
+  private BulkServer(ChannelGroup channels, Channel listener, Set<BulkServerHandler> connections) {
     this.channels = channels;
+    this.listener = listener;
+    this.connections = connections;
   }
 
   /**
    * Starts to listen.
    *
    * @param grpcAddress the chunkserver's own address
-   * @param limit further connections are closed, and their clients read over gRPC
+   * @param limit further connections are closed, and their clients use gRPC
    * @param filesMax how many reads may hold a file open; the bytes of further ones are copied
    * @throws CannotListen if the port is not available
    */
@@ -73,6 +88,8 @@ public final class BulkServer implements AutoCloseable {
             .channelFactory(LimitedAcceptor.listeners(network, limit, channel -> {}))
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.ALLOCATOR, BufferAllocator.POOL)
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, BufferAllocator.forRequests())
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
@@ -87,9 +104,12 @@ public final class BulkServer implements AutoCloseable {
                     if (network.credentials().isEnabled()) {
                       PeerConnection peer = new PeerConnection(port, channel);
                       connection.secureWith(peer);
-                      channel.pipeline().addLast(peer);
+                      channel.pipeline().addLast(peer, new ChunkedWriteHandler());
                     }
-                    channel.pipeline().addLast(connection);
+                    channel
+                        .pipeline()
+                        .addLast(
+                            new FlushConsolidationHandler(REPLIES_PER_FLUSH_MAX, true), connection);
                   }
                 })
             .bind(bind.host(), bind.port())
@@ -98,15 +118,23 @@ public final class BulkServer implements AutoCloseable {
       throw new CannotListen(bind, new IOException(listening.cause()));
     }
     channels.add(listening.channel());
-    return new BulkServer(channels);
+    return new BulkServer(channels, listening.channel(), connections);
   }
 
   /**
-   * Closes all connections at once, so that their readers try another replica. A handler must not
-   * call it.
+   * Stops accepting calls, and waits up to two seconds for the pending replies to writers. Readers
+   * try another replica at once. A handler must not call it.
    */
   @Override
   public void close() {
+    BulkFrameHandler.close(listener);
+    connections.forEach(BulkServerHandler::finish);
+    channels.newCloseFuture().awaitUninterruptibly(FINISH_MILLIS_MAX);
+    kill();
+  }
+
+  /** Closes all connections at once. A handler must not call it. */
+  public void kill() {
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
   }
 }

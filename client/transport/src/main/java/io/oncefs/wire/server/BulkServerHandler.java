@@ -6,18 +6,17 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.DefaultFileRegion;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
-import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.FileRun;
 import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.protocol.rpc.ReadAnswer;
 import io.oncefs.wire.BulkFrameHandler;
-import io.oncefs.wire.RawMarshaller;
 import io.oncefs.wire.codec.ChunkErrorReplies;
 import io.oncefs.wire.codec.ChunkRequestCodec;
 import io.oncefs.wire.codec.MalformedMessage;
@@ -33,16 +32,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves one large-read connection. It stops reading calls while too many reply bytes are unsent.
- * Replies that are not in a file are copied to network buffers, which have one limit for all
- * connections.
+ * Serves one connection to the bulk port. It stops reading calls while too many bytes are
+ * unanswered or unsent. Calls that are not dispatched yet, and replies that were copied to network
+ * buffers, have one memory limit for all connections.
  */
 final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.Holder {
-  /** No further call is dispatched while this many requested bytes are unsent. */
-  private static final int IN_FLIGHT_BYTES_MAX = 8 << 20;
+  /** No further read is dispatched while this many requested bytes are unsent. */
+  private static final int READ_BYTES_IN_FLIGHT_MAX = 8 << 20;
 
-  /** The cost of a call in addition to the bytes that it requests, which may be none. */
-  private static final int OVERHEAD_BYTES = 1 << 10;
+  /** The cost of a read in addition to the bytes that it requests, which may be none. */
+  private static final int READ_OVERHEAD_BYTES = 1 << 10;
+
+  /** The cost of another call in addition to its bytes. It gives this port the limits of gRPC. */
+  private static final int OVERHEAD_BYTES =
+      Limits.STREAM_UNANSWERED_BYTES_MAX / Limits.STREAM_UNANSWERED_MAX;
+
+  /** A longer call, which is rare, gets its memory as it arrives. */
+  private static final int ALLOCATED_AT_ONCE_MAX = 2 * Limits.BATCH_BYTES_MAX;
 
   private final Channel connection;
   private final ChunkService service;
@@ -57,13 +63,16 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
 
   private final MemoryLimiter.Progress movement = new MemoryLimiter.Progress();
 
-  /** The bytes that were copied to network buffers and are not sent yet. */
+  /** The bytes that count in the memory limit. */
   private final AtomicLong heldBytes = new AtomicLong();
 
-  /** This and the next field belong to the connection's network thread. */
-  private final Queue<ChunkCall> waiting = new ArrayDeque<>();
+  /** This and the next four fields belong to the connection's network thread. */
+  private final Queue<Answer> waiting = new ArrayDeque<>();
 
-  private long inFlightBytes;
+  private int incompleteBytes;
+  private long readBytesInFlight;
+  private long otherBytesInFlight;
+  private boolean finishing;
 
   /** Null on a server without TLS. */
   private @Nullable PeerConnection peer;
@@ -124,49 +133,69 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
       if (peer != null) {
         caller = peer.authenticate("");
       }
+      encryptWholeBuffers(context);
     } catch (AuthenticationFailed refused) {
       // The client falls back to gRPC, which reports the reason.
-      close(context);
+      disconnect(context);
     }
+  }
+
+  @Override
+  protected boolean allocatesAtOnce(int bytes) {
+    return bytes <= ALLOCATED_AT_ONCE_MAX && !memory.isScarce();
+  }
+
+  @Override
+  protected void onIncompleteBytes(int bytes) {
+    int before = incompleteBytes;
+    incompleteBytes = bytes;
+    hold(bytes - before);
   }
 
   @Override
   protected void onFrame(ChannelHandlerContext context, byte[] message, byte[] content)
       throws MalformedMessage {
-    if (caller != null) {
-      waiting.add(RawMarshaller.read(ChunkCall.parser(), message));
+    if (!finishing && connection.isOpen()) {
+      waiting.add(new Answer(context, codec().parse(message), message.length));
+      hold(message.length);
       dispatch(context);
     }
   }
 
-  private void dispatch(ChannelHandlerContext context) {
-    while (mayAnswer() && !waiting.isEmpty()) {
-      ChunkCall call = waiting.remove();
-      long cost = OVERHEAD_BYTES + Math.max(0L, call.getRead().getMax());
-      Answer answer = new Answer(context, call.getId(), cost);
-      inFlightBytes += cost;
-      dispatch(call, answer);
-    }
-    context.channel().config().setAutoRead(waiting.isEmpty());
+  private ChunkServerCodec codec() {
+    return new ChunkServerCodec(service, Objects.requireNonNull(caller));
   }
 
-  /** While memory is scarce, each connection gets one reply at a time. */
-  private boolean mayAnswer() {
-    return inFlightBytes == 0 || (inFlightBytes < IN_FLIGHT_BYTES_MAX && !memory.isScarce());
+  private void dispatch(ChannelHandlerContext context) {
+    while (!finishing && !waiting.isEmpty() && mayDispatch(waiting.element())) {
+      Answer next = waiting.remove();
+      hold(-next.callBytes);
+      next.count(1);
+      dispatch(next.takeCall(), next);
+    }
+    context.channel().config().setAutoRead(waiting.isEmpty());
+    if (finishing && otherBytesInFlight == 0) {
+      close(context);
+    }
+  }
+
+  /** While memory is scarce, each connection gets the bytes of one read at a time. */
+  private boolean mayDispatch(Answer next) {
+    return next.reads
+        ? readBytesInFlight == 0
+            || (readBytesInFlight < READ_BYTES_IN_FLIGHT_MAX && !memory.isScarce())
+        : otherBytesInFlight < Limits.STREAM_UNANSWERED_BYTES_MAX;
   }
 
   private void dispatch(ChunkCall call, Answer answer) {
+    if (call.equals(PROBE)) {
+      answer.accept(new ChunkReply.Done());
+      return;
+    }
     try {
-      StoreId target = ChunkRequestCodec.readTarget(call);
-      Read read = MalformedMessage.guard(ChunkRequestCodec.read(call), BulkServerHandler::onlyRead);
-      CallContext reader = ChunkRequestCodec.readToken(call, Objects.requireNonNull(caller));
-      // The kernel cannot encrypt what it sends from a file.
-      answer.mayUseFile = peer == null && files.tryAcquire();
-      Runnable reading =
-          answer.mayUseFile
-              ? () -> service.read(reader, target, read, answer)
-              : () -> service.handle(reader, target, read, answer);
-      if (!handlers.run(reading)) {
+      Runnable handler =
+          call.hasRead() ? handlerForRead(call, answer) : codec().handlerFor(call, answer);
+      if (!handlers.run(handler)) {
         answer.tryReply(ChunkErrorReplies.failed(), Unpooled.EMPTY_BUFFER, 0);
       }
     } catch (MalformedMessage malformed) {
@@ -174,33 +203,89 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
     }
   }
 
-  private static Read onlyRead(ChunkRequest request) {
-    if (request instanceof Read read) {
-      return read;
+  private Runnable handlerForRead(ChunkCall call, Answer answer) throws MalformedMessage {
+    answer.mayUseFile = files.tryAcquire();
+    if (!answer.mayUseFile) {
+      return codec().handlerFor(call, answer);
     }
-    throw new IllegalArgumentException("only reads are answered on this port");
+    StoreId target = ChunkRequestCodec.readTarget(call);
+    Read read = (Read) ChunkRequestCodec.read(call);
+    CallContext reader = ChunkRequestCodec.readToken(call, Objects.requireNonNull(caller));
+    return () -> service.read(reader, target, read, answer);
+  }
+
+  /**
+   * Dispatches no further call, and closes the connection once only reads are unanswered. Any
+   * thread may call it.
+   */
+  void finish() {
+    try {
+      connection
+          .eventLoop()
+          .execute(
+              () -> {
+                finishing = true;
+                if (otherBytesInFlight == 0) {
+                  close(connection);
+                }
+              });
+    } catch (RejectedExecutionException stopped) {
+      // The connection was closed with its thread.
+    }
   }
 
   /** Drops the waiting calls, because their client is gone. */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    waiting.forEach(each -> hold(-each.callBytes));
     waiting.clear();
+    disconnect(context);
   }
 
   /** Sends the single reply to a call. */
   private final class Answer implements ReadAnswer {
     private final ChannelHandlerContext context;
     private final long id;
+    private final int callBytes;
+
+    /** Whether the call asks for bytes. */
+    private final boolean reads;
+
     private final long cost;
     private final AtomicBoolean replied = new AtomicBoolean();
 
-    /** Whether it holds a file permit. It belongs to the connection's network thread. */
+    /**
+     * Null once it is dispatched, because it holds the payload. This and the next field belong to
+     * the connection's network thread.
+     */
+    private @Nullable ChunkCall call;
+
+    /** Whether it holds a file permit. */
     private boolean mayUseFile;
 
-    Answer(ChannelHandlerContext context, long id, long cost) {
+    Answer(ChannelHandlerContext context, ChunkCall call, int callBytes) {
       this.context = context;
-      this.id = id;
-      this.cost = cost;
+      this.call = call;
+      this.id = call.getId();
+      this.callBytes = callBytes;
+      this.reads = call.hasRead() || call.hasFetchBatches();
+      long requested = Math.max(call.getRead().getMax(), call.getFetchBatches().getMaxBytes());
+      this.cost =
+          callBytes + (reads ? READ_OVERHEAD_BYTES + Math.max(0, requested) : OVERHEAD_BYTES);
+    }
+
+    ChunkCall takeCall() {
+      ChunkCall taken = Objects.requireNonNull(call);
+      call = null;
+      return taken;
+    }
+
+    void count(int sign) {
+      if (reads) {
+        readBytesInFlight += sign * cost;
+      } else {
+        otherBytesInFlight += sign * cost;
+      }
     }
 
     @Override
@@ -218,50 +303,78 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
 
     @Override
     public void accept(ReadBytes reply, FileRun bytes) {
-      reply(reply, new Region(bytes), bytes.length());
+      reply(reply, peer == null ? new Region(bytes) : new FileRunInput(bytes), bytes.length());
     }
 
     private void reply(ChunkReply reply, Object content, int contentBytes) {
       if (!tryReply(reply, content, contentBytes)) {
-        handlers.report("a read was answered twice; the second answer is " + reply);
+        handlers.report("a call was answered twice; the second answer is " + reply);
       }
     }
 
     /** Sends the reply unless one was already given. In either case, the content is released. */
     boolean tryReply(ChunkReply reply, Object content, int contentBytes) {
       if (!replied.compareAndSet(false, true)) {
-        ReferenceCountUtil.release(content);
+        release(content);
         return false;
       }
       try {
         context.executor().execute(() -> send(reply, content, contentBytes));
       } catch (RejectedExecutionException ended) {
-        ReferenceCountUtil.release(content);
+        release(content);
       }
       return true;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored")
     private void send(ChunkReply reply, Object content, int contentBytes) {
-      int copied = content instanceof ByteBuf ? contentBytes : 0;
+      ByteBuf header;
+      try {
+        header = frameHeader(context.alloc(), ChunkErrorReplies.write(id, reply), contentBytes);
+      } catch (OutOfMemoryError noMemory) {
+        release(content);
+        onSent(0, false);
+        return;
+      }
+      int copied = header.readableBytes() + (content instanceof ByteBuf ? contentBytes : 0);
       hold(copied);
-      context.write(frameHeader(ChunkErrorReplies.write(id, reply), contentBytes));
+      if (contentBytes > 0) {
+        context.write(header, context.voidPromise());
+      } else {
+        release(content);
+      }
       context
-          .writeAndFlush(content)
+          .writeAndFlush(contentBytes > 0 ? content : header)
           .addListener(
               sent -> {
-                inFlightBytes -= cost;
-                hold(-copied);
-                if (mayUseFile) {
-                  files.release();
+                // A pipeline that was closed has no handler left that would close it.
+                if (content instanceof FileRunInput input) {
+                  input.close();
                 }
-                if (sent.isSuccess()) {
-                  dispatch(context);
-                } else {
-                  // A reply may be half sent, so the client could not parse anything after it.
-                  close(context);
-                }
+                onSent(copied, sent.isSuccess());
               });
+    }
+
+    private void onSent(int copied, boolean succeeded) {
+      count(-1);
+      hold(-copied);
+      if (mayUseFile) {
+        files.release();
+      }
+      if (succeeded) {
+        dispatch(context);
+      } else {
+        // A reply may be half sent, so the client could not parse anything after it.
+        close(context);
+      }
+    }
+  }
+
+  private static void release(Object content) {
+    if (content instanceof FileRunInput input) {
+      input.close();
+    } else {
+      ReferenceCountUtil.release(content);
     }
   }
 

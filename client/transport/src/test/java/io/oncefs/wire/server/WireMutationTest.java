@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.buffer.UnpooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Digest;
@@ -150,8 +151,8 @@ class WireMutationTest {
     ByteBuf stream =
         Unpooled.wrappedBuffer(
             BulkFrameHandler.hello(),
-            BulkFrameHandler.frameHeader(read, 0),
-            BulkFrameHandler.frameHeader(read, 0));
+            BulkFrameHandler.frameHeader(UnpooledByteBufAllocator.DEFAULT, read, 0),
+            BulkFrameHandler.frameHeader(UnpooledByteBufAllocator.DEFAULT, read, 0));
 
     Mutations.run(
         "bulk protocol",

@@ -3,7 +3,7 @@ package io.oncefs.ops.cluster;
 import io.oncefs.common.HostPort;
 import java.io.IOException;
 
-/** A chunkserver uses three consecutive ports: gRPC, large reads and, by default, admin HTTP. */
+/** A chunkserver uses three consecutive ports: gRPC, bulk data and, by default, admin HTTP. */
 public final class ChunkserverPorts {
   private static final int LARGE_READS = 1;
   private static final int HTTP = 2;
@@ -16,7 +16,7 @@ public final class ChunkserverPorts {
     return HostPort.parse(grpc).requireRoomFor(COUNT).above(HTTP).toString();
   }
 
-  /** Returns the port for large reads for a chunkserver's gRPC port. */
+  /** Returns the bulk port for a chunkserver's gRPC port. */
   public static int largeReads(int grpc) {
     return grpc + LARGE_READS;
   }

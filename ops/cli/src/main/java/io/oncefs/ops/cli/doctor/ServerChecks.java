@@ -31,7 +31,7 @@ final class ServerChecks {
   /**
    * A master, or a chunkserver with all its disks.
    *
-   * @param addresses the gRPC addresses, each of which is followed by a Raft or large-read port
+   * @param addresses the gRPC addresses, each of which is followed by a Raft or bulk port
    */
   record Server(String http, List<String> addresses) {
     String host() {

@@ -102,7 +102,7 @@ final class ConnectionFaults {
           try {
             context.log(proxyFault + ": " + redirect);
             if (context.chunkservers().contains(server)) {
-              // Block the bulk port, so that large reads fall back to the proxied port.
+              // Block the bulk port, so that bulk data falls back to the proxied port.
               int port = ChunkserverPorts.largeReads(context.cluster().port(server));
               context.network().refuse(server.name(), port);
             }

@@ -10,26 +10,26 @@ import io.oncefs.protocol.ChunkReply.AppendOutcome;
 final class TailCapacity {
   private long limit = Long.MAX_VALUE;
   private long knownLength;
-  private boolean overCapacity;
 
   /** Starts to track a new tail. */
   void enter(ChunkDescription chunk) {
     limit = chunk.start() + chunk.capacity();
     knownLength = chunk.start();
-    overCapacity = false;
   }
 
   /** Notes where a record was stored. */
   void onOutcome(AppendOutcome outcome) {
     knownLength = Math.max(knownLength, outcome.offset() + outcome.length());
-    overCapacity |= outcome.offset() >= limit;
   }
 
   /**
-   * Whether these bytes would fill the tail. False once it has grown past its capacity, as it does
-   * while no next chunk is available.
+   * Whether nothing should follow these bytes. The primary ends the chunk soon after it has
+   * exceeded its capacity, unless no next chunk is available. So from then on, the bytes in flight
+   * may grow only with the excess.
    */
   boolean isFilledBy(long bytesInFlight) {
-    return !overCapacity && bytesInFlight >= limit - knownLength;
+    return knownLength <= limit
+        ? bytesInFlight > limit - knownLength
+        : bytesInFlight >= knownLength - limit;
   }
 }

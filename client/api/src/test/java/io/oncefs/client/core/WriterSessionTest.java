@@ -202,6 +202,18 @@ class WriterSessionTest {
     assertTrue(sends().size() > 1, effects::toString);
   }
 
+  /** The primary is about to end the chunk, so more than the probe would be sent twice. */
+  @Test
+  void keepsProbingAChunkThatHasJustPassedItsCapacity() {
+    tail(1);
+    offerLargeRecords(30);
+    for (int i = 0; i < 14; i++) {
+      session.onReply(i + 1, committed(i + 1, START + CAPACITY - (13L - i) * LARGE, LARGE), now);
+    }
+    step();
+    assertEquals(1, sends().size());
+  }
+
   private void offerLargeRecords(int count) {
     totalSent = 0;
     for (int i = 0; i < count; i++) {

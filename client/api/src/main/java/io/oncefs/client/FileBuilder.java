@@ -1,5 +1,6 @@
 package io.oncefs.client;
 
+import io.oncefs.common.Checks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class FileBuilder {
   private NewFileSpec.@Nullable ContentAttribute contentAttribute;
   private @Nullable String temporaryPath;
   private @Nullable Integer mode;
+  private @Nullable Long maxUnacked;
 
   FileBuilder(FileCreator creator, FileUploader uploader, String path) {
     this.creator = creator;
@@ -90,6 +92,18 @@ public final class FileBuilder {
   }
 
   /**
+   * Sets how many bytes of a {@link #put} may be unacknowledged, as {@link
+   * AppenderBuilder#maxUnacked} does. The default is the client's.
+   *
+   * @throws IllegalArgumentException if {@code bytes} is less than 1
+   */
+  public FileBuilder maxUnacked(long bytes) {
+    Checks.argument(bytes >= 1, "maxUnacked must be at least 1, got %s", bytes);
+    this.maxUnacked = bytes;
+    return this;
+  }
+
+  /**
    * Creates the file empty.
    *
    * @throws AlreadyExists if the path exists
@@ -131,6 +145,7 @@ public final class FileBuilder {
             contentAttribute,
             overwrite,
             temporaryPath,
-            mode));
+            mode,
+            maxUnacked));
   }
 }

@@ -142,7 +142,11 @@ final class FileUploader {
       setAttributes(temporary, PropertyClient.checked(file.attributes()));
     }
     long length = head.length();
-    try (AppendStream out = appenders.at(temporary.path()).create(false).open().outputStream()) {
+    AppenderBuilder appender = appenders.at(temporary.path()).create(false);
+    if (file.maxUnacked() != null) {
+      appender.maxUnacked(file.maxUnacked());
+    }
+    try (AppendStream out = appender.open().outputStream()) {
       out.write(head.array(), head.arrayOffset(), head.length());
       length += rest.transferTo(out);
     }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param contentAttribute null if there is none
  * @param temporaryPath null for a random name beside the file
  * @param mode null for the default mode, or that of the replaced file
+ * @param maxUnacked null for the client's limit
  */
 record NewFileSpec(
     String path,
@@ -20,7 +21,8 @@ record NewFileSpec(
     @Nullable ContentAttribute contentAttribute,
     boolean overwrite,
     @Nullable String temporaryPath,
-    @Nullable Integer mode) {
+    @Nullable Integer mode,
+    @Nullable Long maxUnacked) {
   /** An attribute whose value is known once the content has been read. */
   record ContentAttribute(String name, Supplier<byte[]> value) {
     Attribute get() throws OnceFsException {

@@ -14,6 +14,7 @@ import io.oncefs.client.Unavailable;
 import io.oncefs.ops.gateway.protocol.Callers;
 import io.oncefs.ops.gateway.store.BucketRules;
 import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.store.Content;
 import io.oncefs.ops.gateway.store.Staging;
 import io.oncefs.ops.gateway.stream.ExpiringStreams;
 import io.oncefs.ops.s3.AccessKey;
@@ -48,8 +49,6 @@ final class ClusterClients implements Callers, AutoCloseable {
 
   /** Shorter than the minute after which SDKs give up on a response. */
   private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(40);
-
-  private static final long UNACKED_BYTES_PER_UPLOAD = 4 << 20;
 
   /** Each token needs a client with its own thread and connections. */
   private static final int TOKEN_CLIENTS_MAX = 256;
@@ -100,9 +99,7 @@ final class ClusterClients implements Callers, AutoCloseable {
 
   private OnceFsBuilder builder() {
     OnceFsBuilder builder =
-        OnceFs.builder(masters)
-            .deliveryTimeout(DELIVERY_TIMEOUT)
-            .maxUnacked(UNACKED_BYTES_PER_UPLOAD);
+        OnceFs.builder(masters).deliveryTimeout(DELIVERY_TIMEOUT).maxUnacked(Content.WINDOW_BYTES);
     return certificates == null ? builder : builder.tls(certificates);
   }
 

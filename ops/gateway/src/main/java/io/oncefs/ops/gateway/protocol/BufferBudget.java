@@ -5,6 +5,7 @@ import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the buffers of all requests together. Uploads may take three quarters of the budget, so
@@ -47,6 +48,30 @@ final class BufferBudget {
       uploads.release(ofUploads);
     }
     throw new S3Error(Code.SlowDown, "The gateway has too many transfers in progress.");
+  }
+
+  /**
+   * Takes so many bytes only if more than half of the budget stays free. Returns the action that
+   * releases them, or null.
+   */
+  @Nullable Runnable reserveSpare(int bytes) {
+    int kib = bytes / KIB;
+    return total.availablePermits() - kib > totalKib / 2 && reserveNow(kib)
+        ? () -> {
+          total.release(kib);
+          uploads.release(kib);
+        }
+        : null;
+  }
+
+  /** Spare bytes always count as an upload's, so that reads keep their quarter. */
+  private boolean reserveNow(int kib) {
+    if (!uploads.tryAcquire(kib)) {
+      return false;
+    }
+    boolean reserved = total.tryAcquire(kib);
+    uploads.release(reserved ? 0 : kib);
+    return reserved;
   }
 
   private boolean acquire(Semaphore from, int kib) {

@@ -15,6 +15,9 @@ record ByteRange(long start, long end) {
 
   private static final long READ_AHEAD_BYTES = 1536 << 10;
 
+  /** What a long read may read ahead in addition, while memory is plentiful. */
+  private static final int SPARE_READ_AHEAD_BYTES = 6 << 20;
+
   /** A stream holds its read-ahead, and the piece that is being sent. */
   private static final long STREAM_BYTES_MAX = 2 << 20;
 
@@ -63,10 +66,13 @@ record ByteRange(long start, long end) {
     return Math.min(length(), STREAM_BYTES_MAX);
   }
 
-  InputStream open(ObjectStore.Opened object) throws IOException {
+  InputStream open(ObjectStore.Opened object, Exchange exchange) throws IOException {
     ReadChannel channel = object.channel();
-    return channel == null
-        ? InputStream.nullInputStream()
-        : channel.stream(start, end, READ_AHEAD_BYTES);
+    if (channel == null) {
+      return InputStream.nullInputStream();
+    }
+    boolean wide =
+        length() > 2L * SPARE_READ_AHEAD_BYTES && exchange.reserveSpare(SPARE_READ_AHEAD_BYTES);
+    return channel.stream(start, end, READ_AHEAD_BYTES + (wide ? SPARE_READ_AHEAD_BYTES : 0));
   }
 }

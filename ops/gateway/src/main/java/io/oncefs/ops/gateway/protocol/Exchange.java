@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway.protocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.store.Content;
 import io.oncefs.ops.gateway.store.ObjectPath;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.Xml;
@@ -16,6 +17,9 @@ final class Exchange implements AutoCloseable {
   private static final BufferBudget BUFFERS =
       new BufferBudget(Runtime.getRuntime().maxMemory() / 2, Duration.ofSeconds(30));
 
+  /** With this many unacknowledged bytes, the chunkservers write while the next ones arrive. */
+  private static final int WIDE_WINDOW_BYTES = 17 << 20;
+
   final S3Request request;
   final Operation operation;
   final ProxyRequest proxied;
@@ -27,6 +31,7 @@ final class Exchange implements AutoCloseable {
   final String root;
 
   private @Nullable Runnable release;
+  private @Nullable Runnable releaseSpare;
 
   Exchange(
       String root,
@@ -56,6 +61,27 @@ final class Exchange implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns whether this request may buffer so many more bytes, which it may while memory is
+   * plentiful. It never waits.
+   */
+  boolean reserveSpare(int bytes) {
+    if (releaseSpare != null) {
+      return false;
+    }
+    releaseSpare = BUFFERS.reserveSpare(bytes);
+    return releaseSpare != null;
+  }
+
+  /** Reserves the memory for streaming content into a file, with a wide window if it is long. */
+  void reserveFor(Payload content) throws S3Error {
+    reserve(FileBlobStore.uploadBuffers(content.length()));
+    if (content.length() > WIDE_WINDOW_BYTES
+        && reserveSpare(WIDE_WINDOW_BYTES - Content.WINDOW_BYTES)) {
+      content.setWindowBytes(WIDE_WINDOW_BYTES);
+    }
+  }
+
   ObjectPath bucket() throws S3Error {
     return request.bucket(root);
   }
@@ -74,6 +100,9 @@ final class Exchange implements AutoCloseable {
   public void close() {
     if (release != null) {
       release.run();
+    }
+    if (releaseSpare != null) {
+      releaseSpare.run();
     }
   }
 }

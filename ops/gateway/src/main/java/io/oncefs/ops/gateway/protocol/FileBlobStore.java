@@ -288,7 +288,7 @@ final class FileBlobStore implements BlobStore {
   }
 
   private Digests put(ObjectPath object) throws IOException {
-    exchange.reserve(uploadBuffers(exchange.payload.length()));
+    exchange.reserveFor(exchange.payload);
     S3Request request = exchange.request;
     return objects()
         .put(object, exchange.payload, request.storedHeaders(), request.preconditions(""));

@@ -33,6 +33,13 @@ public final class GatewayServer implements AutoCloseable {
   private static final int THREADS_MAX = 200;
   private static final int S3_CONNECTIONS_MAX = 4_096;
   private static final int HEADER_BYTES_MAX = 32 << 10;
+
+  /**
+   * The largest buffer that Jetty pools. Its default takes a system call for every 8 KiB of an
+   * upload.
+   */
+  private static final int INPUT_BUFFER_BYTES = 64 << 10;
+
   private static final Duration IDLE = Duration.ofMinutes(1);
   private static final Duration GRACE = Duration.ofSeconds(10);
 
@@ -64,6 +71,7 @@ public final class GatewayServer implements AutoCloseable {
     threads.setName(service.name().toLowerCase(Locale.ROOT));
     Server server = new Server(threads);
     HttpConnectionFactory http = new HttpConnectionFactory(configuration());
+    http.setInputBufferSize(INPUT_BUFFER_BYTES);
     ServerConnector connector =
         credentials.connectsWithTls()
             ? new ServerConnector(server, tls(credentials), http)

@@ -77,7 +77,7 @@ final class ObjectReads {
       addChecksum(info, info.digests().checksum());
     }
     exchange.reserve(opened.channel() == null ? 0 : bytes.buffers());
-    try (InputStream content = bytes.open(opened)) {
+    try (InputStream content = bytes.open(opened, exchange)) {
       addStoredHeaders(info);
       response.setContentLengthLong(bytes.length());
       content.transferTo(response.body());

@@ -34,7 +34,7 @@ final class PartWrites {
     if (algorithm != null) {
       payload.compute(algorithm);
     }
-    exchange.reserve(FileBlobStore.uploadBuffers(payload.length()));
+    exchange.reserveFor(payload);
     return payload;
   }
 
@@ -56,7 +56,7 @@ final class PartWrites {
     }
 
     exchange.reserve(FileBlobStore.uploadBuffers(bytes.length()) + bytes.buffers());
-    try (InputStream content = bytes.open(opened)) {
+    try (InputStream content = bytes.open(opened, exchange)) {
       uploads.addSource(upload, source);
       Digests digests =
           uploads.copyPart(

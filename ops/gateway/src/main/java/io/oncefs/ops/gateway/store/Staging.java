@@ -54,6 +54,7 @@ public final class Staging {
     return ObjectInfo.withHeaders(fs.newFile(path), headers)
         .contentAttribute(Digests.ATTRIBUTE, () -> content.digests().text().getBytes(UTF_8))
         .temporaryPath(newPath())
+        .maxUnacked(content.windowBytes())
         .parents(false)
         .overwrite(overwrite)
         .upload();

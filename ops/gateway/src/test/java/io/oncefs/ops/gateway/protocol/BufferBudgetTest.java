@@ -1,6 +1,7 @@
 package io.oncefs.ops.gateway.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.oncefs.ops.gateway.store.S3Error;
@@ -32,6 +33,18 @@ class BufferBudgetTest {
     Runnable everything = budget.reserve(4 * MIB, false);
     assertRefused(true);
     everything.run();
+    budget.reserve(3 * MIB, true).run();
+  }
+
+  @Test
+  void spareBytesLeaveHalfOfTheBudgetFree() throws Exception {
+    Runnable spare = budget.reserveSpare(MIB);
+    assertNull(budget.reserveSpare(MIB));
+    Runnable upload = budget.reserve(2 * MIB, true);
+    assertRefused(true);
+    budget.reserve(MIB, false).run();
+    spare.run();
+    upload.run();
     budget.reserve(3 * MIB, true).run();
   }
 }

@@ -16,6 +16,7 @@ import io.oncefs.protocol.ChunkRequest.RemoveWriter;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.rpc.ChunkService;
+import io.oncefs.protocol.rpc.ReadAnswer;
 import io.oncefs.protocol.security.ChunkToken;
 import io.oncefs.protocol.security.TokenKey;
 import io.oncefs.protocol.security.WriterOwnership;
@@ -79,6 +80,25 @@ final class ChunkAccess implements ChunkService {
   @Override
   public void handle(
       CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
+    ifPermitted(
+        caller,
+        request,
+        answer,
+        known -> service.handle(known, target, request, audited(known, request, answer)));
+  }
+
+  @Override
+  public void read(
+      CallContext caller, StoreId target, ChunkRequest.Read request, ReadAnswer answer) {
+    ifPermitted(caller, request, answer, known -> service.read(known, target, request, answer));
+  }
+
+  /** Passes the identified caller on, or answers with the refusal. */
+  private void ifPermitted(
+      CallContext caller,
+      ChunkRequest request,
+      Consumer<ChunkReply> answer,
+      Consumer<CallContext> serve) {
     CallContext known = caller;
     Refused refusal = null;
     if (!caller.maySend(request)) {
@@ -104,7 +124,7 @@ final class ChunkAccess implements ChunkService {
       audit.denial(known, nameOf(request), request.chunk().toString(), refusal.message());
       answer.accept(refusal);
     } else {
-      service.handle(known, target, request, audited(known, request, answer));
+      serve.accept(known);
     }
   }
 
@@ -156,7 +176,7 @@ final class ChunkAccess implements ChunkService {
   private static @Nullable String problemWith(ChunkRequest request, ChunkToken token) {
     if (request instanceof ChunkRequest.CommittedLength) {
       return null;
-    } else if (request instanceof ChunkRequest.Read) {
+    } else if (request instanceof ChunkRequest.Read || request instanceof ChunkRequest.Prefetch) {
       return token.allows(ChunkToken.READ) ? null : "may not read this file";
     } else if (!token.allows(ChunkToken.WRITE)) {
       return "may not write this file";

@@ -167,6 +167,8 @@ public final class ChunkNode implements ChunkService {
             control,
             leader,
             store.cluster(),
+            store.store(),
+            engine,
             buckets,
             fragments,
             settings.tiers(),
@@ -211,8 +213,11 @@ public final class ChunkNode implements ChunkService {
       tierTasks.handle(task, answer);
     } else if (request instanceof ChunkRequest.ListTierCredentials) {
       tierTasks.listCredentials(answer);
+    } else if (request instanceof ChunkRequest.Prefetch prefetch) {
+      images.prefetch(prefetch);
+      answer.accept(new ChunkReply.Done());
     } else if (request instanceof ListReplicas || chunkIdBound.isPlausible(request.chunk())) {
-      engine.request(request, images.orImage(request, answer));
+      images.request(request, answer);
     } else {
       answer.accept(
           new Refused(
@@ -245,7 +250,7 @@ public final class ChunkNode implements ChunkService {
     if (refusal != null) {
       answer.accept(refusal);
     } else {
-      engine.read(request, images.orImage(request, answer));
+      images.read(request, answer);
     }
   }
 

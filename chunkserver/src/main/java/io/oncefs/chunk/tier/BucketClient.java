@@ -26,6 +26,24 @@ public interface BucketClient {
   Slice get(Tier tier, String key, long offset, int length) throws IOException;
 
   /**
+   * Like {@link #get}, but passes the range on in blocks as they arrive. The last block may be
+   * shorter. A retry may pass a block again.
+   */
+  default void getBlocks(
+      Tier tier, String key, long offset, int length, int blockBytes, BlockReceiver receiver)
+      throws IOException {
+    Slice all = get(tier, key, offset, length);
+    for (int done = 0; done < all.length(); done += blockBytes) {
+      receiver.accept(offset + done, all.slice(done, Math.min(blockBytes, all.length() - done)));
+    }
+  }
+
+  /** Receives a block of an object, with its offset in the object. */
+  interface BlockReceiver {
+    void accept(long offset, Slice block);
+  }
+
+  /**
    * Lists the objects whose keys start with a prefix, by ascending key. An empty page is the last
    * one.
    *

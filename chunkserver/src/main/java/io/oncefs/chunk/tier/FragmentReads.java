@@ -57,6 +57,11 @@ public final class FragmentReads {
     return fragment.replicas().stream().allMatch(this::hasFailed);
   }
 
+  /** Avoids the holders of a fragment until one of them answers. */
+  void onSlow(FragmentLocation fragment) {
+    fragment.replicas().forEach(each -> failedNanos.put(each.store(), clock.nanos()));
+  }
+
   private boolean hasFailed(ReplicaLocation holder) {
     Long failed = failedNanos.get(holder.store());
     return failed != null && clock.nanos() - failed < AVOID_NANOS;

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the footers and the checked sections of images that were read recently. Threads that need
@@ -52,6 +53,24 @@ final class ImageCache {
 
   Slice section(ImageLocation image, Section section, Callable<Slice> download) throws IOException {
     return get(sections, new Key(image.id(), section), download);
+  }
+
+  /**
+   * Returns bytes from an offset of the chunk, at most to the end of their block. Returns null
+   * unless that block is here.
+   */
+  @Nullable Slice payload(ImageLocation image, long offset, int max) {
+    ImageFooter footer = footers.getIfPresent(image);
+    if (footer == null || offset >= footer.sealedAt().length()) {
+      return null;
+    }
+    Section block = footer.blockAt(offset);
+    Slice bytes = sections.getIfPresent(new Key(image.id(), block));
+    return bytes == null ? null : block.part(bytes, offset, max);
+  }
+
+  boolean has(ImageLocation image, Section section) {
+    return sections.asMap().containsKey(new Key(image.id(), section));
   }
 
   private static <K, V> V get(Cache<K, V> cache, K key, Callable<V> download) throws IOException {

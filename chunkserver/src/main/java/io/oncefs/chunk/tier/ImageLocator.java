@@ -10,9 +10,11 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ final class ImageLocator {
   /** A read does not wait longer for the masters, because another server may have a replica. */
   private static final long WAIT_NANOS = 500_000_000L;
 
+  private static final long DOUBT_NANOS = 1_000_000_000L;
+
   private final EventLoop loop;
   private final LeaderClient leader;
   private final Cache<ChunkId, ImageLocation> known =
@@ -31,6 +35,9 @@ final class ImageLocator {
 
   /** The callers who wait for each lookup. Used on the loop. */
   private final Map<ChunkId, List<Consumer<@Nullable ImageLocation>>> lookups = new HashMap<>();
+
+  /** The chunks that are about to be forgotten. Used on the loop. */
+  private final Set<ChunkId> doubted = new HashSet<>();
 
   ImageLocator(EventLoop loop, LeaderClient leader) {
     this.loop = loop;
@@ -48,6 +55,11 @@ final class ImageLocator {
     } else {
       loop.execute(() -> lookUp(chunk, answer));
     }
+  }
+
+  /** Returns the remembered location, or null. */
+  @Nullable ImageLocation known(ChunkId chunk) {
+    return known.getIfPresent(chunk);
   }
 
   private void lookUp(ChunkId chunk, Consumer<@Nullable ImageLocation> answer) {
@@ -84,5 +96,20 @@ final class ImageLocator {
   /** Makes the next read of the chunk ask the masters again. */
   void forget(ChunkId chunk) {
     known.invalidate(chunk);
+  }
+
+  /** Like {@link #forget}, but after a pause, so that a long read does not ask for each block. */
+  void forgetSoon(ChunkId chunk) {
+    loop.execute(
+        () -> {
+          if (doubted.add(chunk)) {
+            loop.after(
+                DOUBT_NANOS,
+                () -> {
+                  doubted.remove(chunk);
+                  forget(chunk);
+                });
+          }
+        });
   }
 }

@@ -100,9 +100,18 @@ final class ImageReader {
 
   /** Returns bytes from an offset below the chunk's length, at most to the end of their block. */
   Slice payload(long offset, int max) throws IOException {
-    Section block = footer.block((int) (offset / footer.blockBytes()));
-    return read(block)
-        .slice((int) (offset - block.offset()), (int) Math.min(max, block.end() - offset));
+    Section block = footer.blockAt(offset);
+    return block.part(read(block), offset, max);
+  }
+
+  /** Returns the blocks that hold a range of the chunk's bytes, as far as the chunk reaches. */
+  List<Section> blocksOf(long offset, int length) {
+    List<Section> blocks = new ArrayList<>();
+    long end = Math.min(offset + length, footer.sealedAt().length());
+    for (long at = offset; at < end; at = blocks.get(blocks.size() - 1).end()) {
+      blocks.add(footer.blockAt(at));
+    }
+    return blocks;
   }
 
   WriterTable writers() throws IOException {

@@ -1,10 +1,12 @@
 package io.oncefs.chunk.tier;
 
+import io.oncefs.chunk.engine.Engine;
 import io.oncefs.chunk.maintenance.LeaderClient;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
+import io.oncefs.common.StoreId;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
@@ -12,21 +14,23 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.FetchBatches;
 import io.oncefs.protocol.ChunkRequest.FetchWriters;
 import io.oncefs.protocol.ChunkRequest.FindRecords;
+import io.oncefs.protocol.ChunkRequest.Prefetch;
 import io.oncefs.protocol.ChunkRequest.Read;
-import io.oncefs.protocol.FileRun;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.rpc.ReadAnswer;
+import io.oncefs.protocol.tier.ImageFooter.Section;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.Timer;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers requests for a chunk from its image when this server has no replica that can. Clients
- * therefore read cold chunks like any other. Thread-safe.
+ * Passes requests to this server's replica of a chunk, and answers them from the chunk's image when
+ * there is no replica that can. Clients therefore read cold chunks like any other. Thread-safe.
  */
 public final class ImageReads {
   private static final int THREADS = 24;
@@ -39,11 +43,14 @@ public final class ImageReads {
   private static final long ANSWER_NANOS = 1_500_000_000L;
 
   private final ClusterId cluster;
+  private final StoreId store;
+  private final Engine engine;
   private final BucketClient buckets;
   private final FragmentReads fragments;
   private final EventLoop loop;
   private final ImageLocator locator;
   private final ImageCache cache;
+  private final PrefetchedBlocks prefetched;
   private final Workers workers;
   private final Consumer<ChunkId> onDamage;
   private volatile boolean enabled;
@@ -56,16 +63,21 @@ public final class ImageReads {
       EventLoop loop,
       LeaderClient leader,
       ClusterId cluster,
+      StoreId store,
+      Engine engine,
       BucketClient buckets,
       FragmentReads fragments,
       TierSettings settings,
       Consumer<ChunkId> onDamage) {
     this.cluster = cluster;
+    this.store = store;
+    this.engine = engine;
     this.buckets = buckets;
     this.fragments = fragments;
     this.loop = loop;
     this.locator = new ImageLocator(loop, leader);
-    this.cache = new ImageCache(settings.cacheBytes());
+    this.cache = new ImageCache(settings.cacheBytes() - settings.prefetchBytes());
+    this.prefetched = new PrefetchedBlocks(host.clock(), settings.prefetchBytes());
     this.workers = new Workers(host, "tier-reader", THREADS, QUEUED_MAX);
     this.onDamage = onDamage;
   }
@@ -75,20 +87,132 @@ public final class ImageReads {
     enabled = true;
   }
 
+  /** Handles a request. */
+  public void request(ChunkRequest request, Consumer<ChunkReply> answer) {
+    if (!enabled) {
+      engine.request(request, answer);
+    } else if (request instanceof Read read) {
+      read(read, answer, null);
+    } else if (request instanceof FindRecords
+        || request instanceof FetchBatches
+        || request instanceof FetchWriters) {
+      engine.request(
+          request,
+          orImage(request, answer, image -> new PendingRead(request, image, answer).start()));
+    } else {
+      engine.request(request, answer);
+    }
+  }
+
+  /** Handles a read whose bytes may come from a file. */
+  public void read(Read request, ReadAnswer answer) {
+    if (enabled) {
+      read(request, answer, answer);
+    } else {
+      engine.read(request, answer);
+    }
+  }
+
+  /**
+   * @param fromFile null if the bytes must be in memory
+   */
+  private void read(Read request, Consumer<ChunkReply> answer, @Nullable ReadAnswer fromFile) {
+    ImageLocation known = locator.known(request.chunk());
+    Slice cached =
+        known == null || request.max() < 1
+            ? null
+            : cache.payload(known, request.offset(), request.max());
+    if (known != null && cached != null) {
+      answer.accept(
+          new ChunkReply.ReadBytes(cached, cached.crc32c(), known.sealedAt().length(), true));
+      return;
+    }
+    Consumer<ChunkReply> onLocal =
+        orImage(
+            request,
+            answer,
+            image ->
+                readOwnFragment(
+                    image,
+                    request,
+                    answer,
+                    fromFile,
+                    () -> new PendingRead(request, image, answer).start()));
+    readOwnFragment(
+        known,
+        request,
+        answer,
+        fromFile,
+        () -> {
+          if (fromFile == null) {
+            engine.request(request, onLocal);
+          } else {
+            engine.read(request, ReadAnswer.of(onLocal, fromFile::accept));
+          }
+        });
+  }
+
+  private void readOwnFragment(
+      @Nullable ImageLocation image,
+      Read request,
+      Consumer<ChunkReply> answer,
+      @Nullable ReadAnswer fromFile,
+      Runnable otherwise) {
+    OwnFragmentRead own = image == null ? null : OwnFragmentRead.of(image, store, request);
+    if (own == null) {
+      otherwise.run();
+    } else if (fromFile == null) {
+      engine.request(own.request(), own.inMemory(answer, otherwise));
+    } else {
+      engine.read(own.request(), own.fromFile(fromFile, otherwise));
+    }
+  }
+
+  /** Starts to download a range, unless this server has a replica or is too busy. */
+  public void prefetch(Prefetch request) {
+    if (enabled) {
+      Read probe = new Read(request.chunk(), request.offset(), 1, request.offset() + 1, 0);
+      engine.request(
+          probe,
+          orImage(probe, local -> {}, image -> workers.submit(() -> download(image, request))));
+    }
+  }
+
+  private void download(ImageLocation image, Prefetch request) {
+    if (image.tier().isCode()) {
+      return;
+    }
+    String key = ImageFormat.key(cluster, image.id());
+    try {
+      List<Section> blocks =
+          new ImageReader(image, bucketSource(image), cache)
+              .blocksOf(request.offset(), request.length());
+      prefetched.download(
+          image.id(),
+          blocks,
+          block -> cache.has(image, block),
+          (offset, length, blockBytes, receiver) ->
+              buckets.getBlocks(image.tier(), key, offset, length, blockBytes, receiver));
+    } catch (IOException failed) {
+      // The reads that follow try again, and report the failure.
+    }
+  }
+
+  private ImageReader.Source bucketSource(ImageLocation image) {
+    return (offset, length) -> {
+      Slice early = prefetched.take(image.id(), offset, length);
+      return early != null
+          ? early
+          : buckets.get(image.tier(), ImageFormat.key(cluster, image.id()), offset, length);
+    };
+  }
+
   /**
    * Returns a receiver of the local replica's reply, which turns to the image if that reply lacks
    * the data.
    */
-  public Consumer<ChunkReply> orImage(ChunkRequest request, Consumer<ChunkReply> answer) {
-    boolean applies =
-        enabled
-            && (request instanceof Read
-                || request instanceof FindRecords
-                || request instanceof FetchBatches
-                || request instanceof FetchWriters);
-    if (!applies) {
-      return answer;
-    }
+  private Consumer<ChunkReply> orImage(
+      ChunkRequest request, Consumer<ChunkReply> answer, Consumer<ImageLocation> fromImage) {
     return local -> {
       if (!lacksData(request, local)) {
         answer.accept(local);
@@ -100,28 +224,9 @@ public final class ImageReads {
             if (image == null) {
               answer.accept(local);
             } else {
-              new PendingRead(request, image, answer).start();
+              fromImage.accept(image);
             }
           });
-    };
-  }
-
-  /** Like {@link #orImage}, for a read whose bytes may come from a file. */
-  public ReadAnswer orImage(Read request, ReadAnswer answer) {
-    if (!enabled) {
-      return answer;
-    }
-    Consumer<ChunkReply> inMemory = orImage((ChunkRequest) request, answer);
-    return new ReadAnswer() {
-      @Override
-      public void accept(ChunkReply.ReadBytes reply, FileRun bytes) {
-        answer.accept(reply, bytes);
-      }
-
-      @Override
-      public void accept(ChunkReply reply) {
-        inMemory.accept(reply);
-      }
     };
   }
 
@@ -175,16 +280,12 @@ public final class ImageReads {
     }
 
     private void run() {
-      String key = ImageFormat.key(cluster, image.id());
       StripeReader stripe = image.tier().isCode() ? new StripeReader(image, fragments) : null;
-      ImageReader.Source source =
-          stripe != null
-              ? stripe
-              : (offset, length) -> buckets.get(image.tier(), key, offset, length);
+      ImageReader.Source source = stripe != null ? stripe : bucketSource(image);
       try {
         reply(serve(new ImageReader(image, source, cache)));
         if (stripe != null && stripe.isDegraded()) {
-          locator.forget(request.chunk());
+          locator.forgetSoon(request.chunk());
         }
       } catch (ImageDamaged damaged) {
         locator.forget(request.chunk());

@@ -1,5 +1,6 @@
 package io.oncefs.chunk.tier;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ChunkReply;
@@ -14,20 +15,28 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an erasure-coded image. It decodes only the ranges whose own fragment cannot be read. Its
- * methods block.
+ * Reads an erasure-coded image. It decodes only the ranges whose own fragment cannot be read in
+ * time. Its methods block.
  */
 final class StripeReader implements ImageReader.Source {
   /** Decoding holds this much of several fragments at a time. */
   private static final int DECODED_BYTES_MAX = 512 << 10;
+
+  /** How long a holder may take before other fragments are asked for too. */
+  private static final long PATIENCE_MILLIS = 200;
 
   private final ImageLocation image;
   private final ErasureCode code;
@@ -83,8 +92,7 @@ final class StripeReader implements ImageReader.Source {
 
   /** Returns a range of any fragment. */
   Slice read(int index, long offset, int length) throws IOException {
-    Slice stored =
-        isAvoided(index) ? null : reads.read(image, index, offset, length).join().bytes();
+    Slice stored = isAvoided(index) ? null : readInTime(index, offset, length);
     if (stored != null) {
       return stored;
     }
@@ -97,13 +105,34 @@ final class StripeReader implements ImageReader.Source {
         (piece, start, count) -> decode(index, offset + (long) piece * DECODED_BYTES_MAX, count));
   }
 
+  private @Nullable Slice readInTime(int index, long offset, int length) {
+    CompletableFuture<FragmentReads.Result> result = reads.read(image, index, offset, length);
+    return awaitAny(Map.of(index, result)) ? result.join().bytes() : null;
+  }
+
+  /** Returns whether one of the reads has ended in time. Otherwise their holders are avoided. */
+  private boolean awaitAny(Map<Integer, CompletableFuture<FragmentReads.Result>> pending) {
+    try {
+      Uninterruptibles.getUninterruptibly(
+          CompletableFuture.anyOf(pending.values().toArray(CompletableFuture<?>[]::new)),
+          PATIENCE_MILLIS,
+          TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException slow) {
+      pending.keySet().forEach(each -> reads.onSlow(image.fragments().get(each)));
+      return false;
+    } catch (ExecutionException impossible) {
+      throw new IllegalStateException("a read of a fragment failed unexpectedly", impossible);
+    }
+  }
+
   private boolean isAvoided(int index) {
     return failed.contains(index) || reads.isUnlikely(image.fragments().get(index));
   }
 
   /**
-   * Reads as few fragments as possible. Those that have failed before come last, because they may
-   * work for this range.
+   * Reads as few fragments as possible, and another for each that is slow. Those that have failed
+   * before come last, because they may work for this range.
    */
   private Slice decode(int index, long offset, int length) throws IOException {
     Deque<Integer> untried =
@@ -113,23 +142,29 @@ final class StripeReader implements ImageReader.Source {
             .collect(Collectors.toCollection(ArrayDeque::new));
     SortedMap<Integer, Slice> known = new TreeMap<>();
     SortedMap<Integer, FragmentReads.Result> failures = new TreeMap<>();
-    while (known.size() < code.data() && !untried.isEmpty()) {
-      Map<Integer, CompletableFuture<FragmentReads.Result>> pending = new TreeMap<>();
-      while (known.size() + pending.size() < code.data() && !untried.isEmpty()) {
+    Map<Integer, CompletableFuture<FragmentReads.Result>> pending = new TreeMap<>();
+    int slow = 0;
+    while (known.size() < code.data()
+        && !known.containsKey(index)
+        && !(untried.isEmpty() && pending.isEmpty())) {
+      while (known.size() + pending.size() < code.data() + slow && !untried.isEmpty()) {
         int next = untried.remove();
         pending.put(next, reads.read(image, next, offset, length));
       }
-      pending.forEach(
-          (each, future) -> {
-            FragmentReads.Result result = future.join();
-            Slice bytes = result.bytes();
-            if (bytes == null) {
-              failed.add(each);
-              failures.put(each, result);
-            } else {
-              known.put(each, bytes);
-            }
-          });
+      slow = awaitAny(pending) ? slow : pending.size();
+      for (int each : List.copyOf(pending.keySet())) {
+        FragmentReads.Result result = Objects.requireNonNull(pending.get(each)).getNow(null);
+        if (result != null && known.size() < code.data()) {
+          pending.remove(each);
+          Slice bytes = result.bytes();
+          if (bytes == null) {
+            failed.add(each);
+            failures.put(each, result);
+          } else {
+            known.put(each, bytes);
+          }
+        }
+      }
     }
     Slice stored = known.get(index);
     if (stored != null) {
@@ -175,7 +210,27 @@ final class StripeReader implements ImageReader.Source {
     if (at.length() >= fragmentBytes) {
       throw new IOException(fragment.id() + " ends before " + at);
     }
-    return fragment.frame(at, read(index, at.length(), fragment.cellBytesAt(at.length())), holder);
+    Slice cell = read(index, at.length(), fragment.cellBytesAt(at.length()));
+    if (index < code.data() && image.fragments().get(index).sealedAt().equals(Position.ZERO)) {
+      compareWithBlocks(index * fragmentBytes + at.length(), cell);
+    }
+    return fragment.frame(at, cell, holder);
+  }
+
+  /**
+   * Checks a cell against the image's checksums. Clients read data fragments as they are, and no
+   * digest can check a fragment that restored masters never saw.
+   */
+  private void compareWithBlocks(long offset, Slice cell) throws IOException {
+    ImageReader checked = ImageReader.uncached(image, this, bytes -> {});
+    for (int done = 0; done < cell.length() && offset + done < checked.sealedAt().length(); ) {
+      Slice expected = checked.payload(offset + done, cell.length() - done);
+      if (!expected.equals(cell.slice(done, expected.length()))) {
+        throw new IOException(
+            "a fragment of " + image.id().chunk() + " was decoded wrongly at offset " + offset);
+      }
+      done += expected.length();
+    }
   }
 
   /**

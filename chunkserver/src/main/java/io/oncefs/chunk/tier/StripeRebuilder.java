@@ -60,7 +60,7 @@ public final class StripeRebuilder implements FragmentRebuilder {
       Consumer<ChunkReply> answer) {
     // The fragment's own replicas have failed already.
     List<FragmentLocation> others = new ArrayList<>(image.fragments());
-    others.set(index, new FragmentLocation(Position.ZERO, List.of()));
+    others.set(index, new FragmentLocation(others.get(index).sealedAt(), List.of()));
     try {
       answer.accept(
           new StripeReader(image.withFragments(others), reads).rebuild(index, at, holder));

@@ -31,18 +31,22 @@ import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Codes the image of a chunk, and reads it back with every pattern of lost fragments. */
 class StripeTest {
@@ -54,6 +58,11 @@ class StripeTest {
   private final Map<ChunkId, ByteArrayOutputStream> stored = new HashMap<>();
   private final Set<ChunkId> reported = new HashSet<>();
   private ImageLocation image;
+
+  /** The fragment whose holder never answers, or -1. */
+  private int hung = -1;
+
+  private int hungReads;
 
   /** The ways in which a fragment is lost. */
   private enum Loss {
@@ -105,10 +114,14 @@ class StripeTest {
   private StripeReader reader(int lost, Loss loss) {
     FragmentClient client =
         (holder, request) ->
-            CompletableFuture.completedFuture(
-                answer(
-                    request,
-                    (lost >> (request.chunk().value() - FIRST_FRAGMENT) & 1) == 0 ? null : loss));
+            request.chunk().value() - FIRST_FRAGMENT == hung
+                ? never()
+                : CompletableFuture.completedFuture(
+                    answer(
+                        request,
+                        (lost >> (request.chunk().value() - FIRST_FRAGMENT) & 1) == 0
+                            ? null
+                            : loss));
     return new StripeReader(
         image,
         new FragmentReads(
@@ -201,6 +214,59 @@ class StripeTest {
       assertThrows(ImageDamaged.class, () -> reader(0, null).verifyParity(0, length));
       fragment.reset();
       fragment.writeBytes(right);
+    }
+  }
+
+  private CompletableFuture<ChunkReply> never() {
+    hungReads++;
+    return new CompletableFuture<>();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0b0, 0b1})
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aHungHolderIsAskedOnceAndThenAvoided(int lost) throws Exception {
+    encode(new ErasureCode(3, 2));
+    hung = 1;
+    assertEquals(Slice.of(payload), reader(lost, Loss.MISSING).get(0, payload.length));
+    assertEquals(1, hungReads);
+  }
+
+  @Test
+  void aDataFragmentWithoutAKnownDigestIsCheckedAgainstTheImage() throws Exception {
+    encode(new ErasureCode(3, 2));
+    Position digest = image.fragments().get(1).sealedAt();
+    List<FragmentLocation> restored = new ArrayList<>(image.fragments());
+    restored.set(1, new FragmentLocation(Position.ZERO, List.of()));
+    image = image.withFragments(restored);
+    assertEquals(digest, rebuild(reader(0, null), 1));
+
+    ByteArrayOutputStream parity = stored.get(image.fragment(3).id());
+    byte[] wrong = parity.toByteArray();
+    wrong[3_000] ^= 1;
+    parity.reset();
+    parity.writeBytes(wrong);
+    assertThrows(IOException.class, () -> rebuild(reader(0, null), 1));
+  }
+
+  @ParameterizedTest
+  @FieldSource("io.oncefs.protocol.tier.ErasureCode#ALL")
+  void exactlyOneHolderReadsEachByteFromItsOwnFragment(ErasureCode code) throws Exception {
+    encode(code);
+    for (int offset = 0; offset <= payload.length; offset++) {
+      ChunkRequest.Read read = new ChunkRequest.Read(CHUNK, offset, 1 + random.nextInt(500), 0, 0);
+      List<OwnFragmentRead> own =
+          IntStream.range(0, code.fragments())
+              .mapToObj(index -> OwnFragmentRead.of(image, holder(index).store(), read))
+              .filter(Objects::nonNull)
+              .toList();
+      assertEquals(offset < payload.length ? 1 : 0, own.size());
+      for (OwnFragmentRead each : own) {
+        Slice fragment = Slice.of(stored.get(each.request().chunk()).toByteArray());
+        int from = (int) each.request().offset();
+        int length = Math.min(each.request().max(), fragment.length() - from);
+        assertEquals(Slice.of(payload, offset, length), fragment.slice(from, length));
+      }
     }
   }
 }

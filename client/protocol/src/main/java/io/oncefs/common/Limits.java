@@ -35,6 +35,9 @@ public final class Limits {
   /** Bytes of one read reply. */
   public static final int READ_BYTES_MAX = 4 << 20;
 
+  /** Bytes of a cold chunk that a reader announces, and a server downloads, with one request. */
+  public static final int PREFETCH_BYTES_MAX = 8 << 20;
+
   public static final int PATH_BYTES_MAX = 4_096;
   public static final int NAME_BYTES_MAX = 255;
   public static final int PATH_DEPTH_MAX = 256;

@@ -2,6 +2,7 @@ package io.oncefs.protocol;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +17,27 @@ import org.jspecify.annotations.Nullable;
  * @param extent null if the file uses the whole chunk, at the offset where it was written
  * @param tier the tier that has the chunk's image; empty if none. The description then also names
  *     servers that read the image for a client.
+ * @param dataFragments if the image is erasure coded, those of its data fragments that are on live
+ *     servers
  */
 public record ChunkInfo(
     ChunkDescription description,
     @Nullable Position sealedAt,
     @Nullable Extent extent,
-    String tier) {
+    String tier,
+    List<DataFragment> dataFragments) {
+  public ChunkInfo {
+    dataFragments = List.copyOf(dataFragments);
+  }
+
+  public ChunkInfo(
+      ChunkDescription description,
+      @Nullable Position sealedAt,
+      @Nullable Extent extent,
+      String tier) {
+    this(description, sealedAt, extent, tier, List.of());
+  }
+
   public ChunkInfo(
       ChunkDescription description, @Nullable Position sealedAt, @Nullable Extent extent) {
     this(description, sealedAt, extent, "");
@@ -36,6 +52,29 @@ public record ChunkInfo(
    * offsetInChunk}.
    */
   public record Extent(long start, long offsetInChunk, long length) {}
+
+  /**
+   * Names the server that can send {@code length} bytes at an offset in the chunk from its own
+   * disk.
+   */
+  public record DataFragment(long offset, long length, ReplicaLocation holder) {}
+
+  /**
+   * Returns the data fragment with the byte at this offset in the chunk, or null if none is named.
+   */
+  public @Nullable DataFragment dataFragmentAt(long offset) {
+    for (DataFragment each : dataFragments) {
+      if (offset >= each.offset() && offset - each.offset() < each.length()) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** Whether the chunk has an image in a bucket. */
+  public boolean isInBucket() {
+    return !tier.isEmpty() && ErasureCode.named(tier) == null;
+  }
 
   /** Returns the chunks that a master's reply names. */
   public static List<ChunkInfo> allIn(MasterReply reply) {

@@ -390,6 +390,21 @@ public sealed interface ChunkRequest {
   }
 
   /**
+   * Announces that a range of a chunk in a bucket is about to be read from this server, which may
+   * start to download it. The reply is {@code Done} in any case, and comes at once.
+   *
+   * @param offset the offset in the chunk
+   * @param length up to {@link io.oncefs.common.Limits#PREFETCH_BYTES_MAX}
+   */
+  @SentBy(CLIENT)
+  record Prefetch(ChunkId chunk, long offset, int length) implements ChunkRequest {
+    @Override
+    public Lane lane() {
+      return Lane.READ;
+    }
+  }
+
+  /**
    * Asks a valid replica for the batches of a sealed chunk from an LSN on, in order to copy it.
    *
    * @param sealedAt the chunk's decided end, at which the replica must be sealed. From feature

@@ -67,6 +67,7 @@ final class SampleTierMessages {
             FRAGMENT.id(), FRAGMENT.frame(Position.ZERO, Slice.of(new byte[3]), HOLDER), true),
         new ChunkRequest.InspectBucket(TIER),
         new ChunkRequest.ListTierCredentials(),
+        new ChunkRequest.Prefetch(new ChunkId(5), 1L << 30, 8 << 20),
         new ChunkRequest.DeleteImages(TIER, List.of(IMAGE), true));
   }
 
@@ -122,6 +123,9 @@ final class SampleTierMessages {
             true,
             List.of("other")),
         new MasterReply.Chunk(new ChunkInfo(cold, END, null, "archive")),
+        new MasterReply.Chunk(
+            new ChunkInfo(
+                cold, END, null, "3+2", List.of(new ChunkInfo.DataFragment(700, 700, HOLDER)))),
         new MasterReply.HeartbeatAnswer(
             new Generation(1), null, true, 1, List.of(), IMAGE.chunk(), false, true));
   }

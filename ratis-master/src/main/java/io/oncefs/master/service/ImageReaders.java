@@ -1,17 +1,23 @@
 package io.oncefs.master.service;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.Digest;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.ImageRow;
 import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkInfo.DataFragment;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.Fragment;
+import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -64,10 +70,12 @@ final class ImageReaders {
       return chunk;
     }
     List<ReplicaLocation> sources =
-        chunk.description().replicas().stream()
-            .filter(replica -> live.stream().anyMatch(each -> each.store().equals(replica.store())))
-            .toList();
+        chunk.description().replicas().stream().filter(this::isLive).toList();
     return new ChunkInfo(fragment.describe(sources), chunk.sealedAt());
+  }
+
+  private boolean isLive(ReplicaLocation replica) {
+    return live.stream().anyMatch(each -> each.store().equals(replica.store()));
   }
 
   private @Nullable FileLayout addTo(RowSource rows, @Nullable FileLayout layout) {
@@ -106,6 +114,27 @@ final class ImageReaders {
             described.predecessor()),
         chunk.sealedAt(),
         chunk.extent(),
-        image.tier());
+        image.tier(),
+        ErasureCode.named(image.tier()) == null
+            ? List.of()
+            : dataFragments(rows, described.chunk()));
+  }
+
+  private List<DataFragment> dataFragments(RowSource rows, ChunkId chunk) {
+    ChunkIndex index = new ChunkIndex(rows);
+    ChunkRow row = index.row(chunk);
+    ImageLocation image = row == null ? null : index.locateImage(row);
+    List<DataFragment> found = new ArrayList<>();
+    for (int i = 0;
+        image != null && i < Math.min(image.code().data(), image.fragments().size());
+        i++) {
+      long length = image.fragment(i).length();
+      long offset = i * length;
+      image.fragments().get(i).replicas().stream()
+          .filter(this::isLive)
+          .findFirst()
+          .ifPresent(holder -> found.add(new DataFragment(offset, length, holder)));
+    }
+    return found;
   }
 }

@@ -71,6 +71,11 @@ public final class FakeChunk {
     return description.start() + bytes.size();
   }
 
+  /** The tier of its image, or empty. */
+  String tier = "";
+
+  List<ChunkInfo.DataFragment> dataFragments = List.of();
+
   ChunkInfo info() {
     ChunkDescription placed =
         new ChunkDescription(
@@ -80,7 +85,7 @@ public final class FakeChunk {
             description.capacity(),
             validReplicas,
             description.predecessor());
-    return new ChunkInfo(placed, sealForgotten ? null : sealedAt);
+    return new ChunkInfo(placed, sealForgotten ? null : sealedAt, null, tier, dataFragments);
   }
 
   /** Whether its replicas know that it is sealed, and where. */

@@ -28,6 +28,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -51,6 +52,9 @@ public final class FakeCluster {
 
   /** How many grants writers have returned. */
   public int grantsReturned;
+
+  /** The reads and prefetches that have arrived, with their servers. */
+  final List<Map.Entry<String, ChunkRequest>> readRequests = new ArrayList<>();
 
   public final List<MasterRequest> masterRequests = new ArrayList<>();
   public final Set<WriterId> closedWriters = new HashSet<>();
@@ -277,8 +281,9 @@ public final class FakeCluster {
       ReplicaState state = chunk.sealedAt == null ? ReplicaState.OPEN : ReplicaState.SEALED;
       return new Inspected(state, Position.ZERO, 0, chunk.description);
     }
-    if (request instanceof ChunkRequest.Read read) {
-      return read(server, chunk, read);
+    if (request instanceof ChunkRequest.Read || request instanceof ChunkRequest.Prefetch) {
+      readRequests.add(Map.entry(server, request));
+      return request instanceof ChunkRequest.Read read ? read(server, chunk, read) : new Done();
     }
     throw new IllegalStateException("not in this fake: " + request);
   }

@@ -44,10 +44,22 @@ public record ImageFooter(
         offset, (int) Math.min(blockBytes, sealedAt.length() - offset), blockCrcs.get(index));
   }
 
+  /** Returns the block with the byte at this offset of the chunk. */
+  public Section blockAt(long offset) {
+    return block((int) (offset / blockBytes));
+  }
+
   /** A range of the image, with its checksum. */
   public record Section(long offset, int length, int crc32c) {
     public static Section of(long offset, Slice bytes) {
       return new Section(offset, bytes.length(), bytes.crc32c());
+    }
+
+    /**
+     * Returns at most {@code max} of this section's bytes, from an offset of the image within it.
+     */
+    public Slice part(Slice bytes, long from, int max) {
+      return bytes.slice((int) (from - offset), (int) Math.min(max, end() - from));
     }
 
     public long end() {

@@ -44,6 +44,7 @@ import io.oncefs.wire.proto.ListReplicasRequest;
 import io.oncefs.wire.proto.ListWritersRequest;
 import io.oncefs.wire.proto.OpenChunkRequest;
 import io.oncefs.wire.proto.OpenWriterRequest;
+import io.oncefs.wire.proto.PrefetchRequest;
 import io.oncefs.wire.proto.PrepareRequest;
 import io.oncefs.wire.proto.ReadRequest;
 import io.oncefs.wire.proto.RemoveWriterRequest;
@@ -133,6 +134,12 @@ public final class ChunkRequestCodec {
               .setChunk(replay.chunk().value())
               .setVersion(replay.version())
               .setBatch(PrepareCodec.write(replay.batch())));
+    } else if (request instanceof ChunkRequest.Prefetch prefetch) {
+      call.setPrefetch(
+          PrefetchRequest.newBuilder()
+              .setChunk(prefetch.chunk().value())
+              .setOffset(prefetch.offset())
+              .setLength(prefetch.length()));
     } else if (request instanceof Inspect inspect) {
       call.setInspect(InspectRequest.newBuilder().setChunk(inspect.chunk().value()));
     } else {
@@ -198,6 +205,7 @@ public final class ChunkRequestCodec {
               new ChunkId(call.getReplay().getChunk()),
               FieldChecks.notNegative("replay.version", call.getReplay().getVersion()),
               PrepareCodec.read(call.getReplay().getBatch()));
+      case PREFETCH -> read(call.getPrefetch());
       case LIST_TIER_CREDENTIALS -> new ChunkRequest.ListTierCredentials();
       case TIER_TASK -> TierCodec.read(call.getTierTask());
       case REQUEST_NOT_SET ->
@@ -235,6 +243,13 @@ public final class ChunkRequestCodec {
         FieldChecks.within(0, Limits.READ_BYTES_MAX, "read.max", read.getMax()),
         FieldChecks.notNegative("read.proven_length", read.getProvenLength()),
         FieldChecks.within(0, Integer.MAX_VALUE, "read.wait_millis", read.getWaitMillis()));
+  }
+
+  private static ChunkRequest.Prefetch read(PrefetchRequest prefetch) {
+    return new ChunkRequest.Prefetch(
+        new ChunkId(prefetch.getChunk()),
+        FieldChecks.within(0, Limits.CHUNK_BYTES_MAX, "prefetch.offset", prefetch.getOffset()),
+        FieldChecks.within(1, Limits.PREFETCH_BYTES_MAX, "prefetch.length", prefetch.getLength()));
   }
 
   private static StoreSealedRequest write(StoreSealed store) {

@@ -17,6 +17,7 @@ import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.protocol.file.Revisions;
 import io.oncefs.wire.proto.ChunkInfoProto;
 import io.oncefs.wire.proto.CutProto;
+import io.oncefs.wire.proto.DataFragmentProto;
 import io.oncefs.wire.proto.FileAccessProto;
 import io.oncefs.wire.proto.FileExtentProto;
 import io.oncefs.wire.proto.FileLayoutProto;
@@ -36,6 +37,9 @@ final class FileCodec {
 
   /** The heartbeat age of a server that never sent one. */
   private static final long NO_HEARTBEAT = -1;
+
+  /** It leaves room for wider codes. */
+  private static final int DATA_FRAGMENTS_MAX = 255;
 
   private FileCodec() {}
 
@@ -192,6 +196,13 @@ final class FileCodec {
               .setOffsetInChunk(extent.offsetInChunk())
               .setLength(extent.length()));
     }
+    for (ChunkInfo.DataFragment each : chunk.dataFragments()) {
+      message.addDataFragments(
+          DataFragmentProto.newBuilder()
+              .setOffset(each.offset())
+              .setLength(each.length())
+              .setHolder(ValueCodec.write(each.holder())));
+    }
     return message.build();
   }
 
@@ -203,7 +214,20 @@ final class FileCodec {
             ? ValueCodec.readPosition("chunk.sealed_at", true, chunk.getSealedAt())
             : null,
         chunk.hasExtent() ? read(chunk.getExtent()) : null,
-        TierCodec.text("name", chunk.getTier()));
+        TierCodec.text("name", chunk.getTier()),
+        FieldChecks.list(
+            0,
+            DATA_FRAGMENTS_MAX,
+            "chunk.data_fragments",
+            chunk.getDataFragmentsList(),
+            FileCodec::read));
+  }
+
+  private static ChunkInfo.DataFragment read(DataFragmentProto fragment) {
+    return new ChunkInfo.DataFragment(
+        FieldChecks.notNegative("data_fragment.offset", fragment.getOffset()),
+        FieldChecks.notNegative("data_fragment.length", fragment.getLength()),
+        ValueCodec.read(fragment.getHolder()));
   }
 
   static ServerInfoProto write(ServerInfo server) {

@@ -112,10 +112,19 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
 
   @Override
   public Slice get(Tier tier, String key, long offset, int length) throws IOException {
+    Slice[] range = {Slice.EMPTY};
+    getBlocks(tier, key, offset, length, length, (at, block) -> range[0] = block);
+    return range[0];
+  }
+
+  @Override
+  public void getBlocks(
+      Tier tier, String key, long offset, int length, int blockBytes, BlockReceiver receiver)
+      throws IOException {
     AwsRequestOverrideConfiguration options = options(tier, timeout);
     String range = "bytes=" + offset + "-" + (offset + length - 1);
     try {
-      return client(tier)
+      client(tier)
           .getObject(
               request ->
                   request
@@ -123,26 +132,35 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
                       .key(tier.prefix() + key)
                       .range(range)
                       .overrideConfiguration(options),
-              (response, body) -> readRange(response, body, length));
+              (response, body) -> {
+                int announced = announcedLength(response, length);
+                for (int done = 0; done < announced; done += blockBytes) {
+                  receiver.accept(
+                      offset + done, readBlock(body, Math.min(blockBytes, announced - done)));
+                }
+                return response;
+              });
     } catch (AwsServiceException refused) {
       // A missing bucket, or a proxy's page, says nothing about the object.
-      if (errorCode(refused).equals("NoSuchKey") || refused.statusCode() == 416) {
-        return Slice.EMPTY;
+      if (!errorCode(refused).equals("NoSuchKey") && refused.statusCode() != 416) {
+        throw objectFailure("a download", refused);
       }
-      throw objectFailure("a download", refused);
     } catch (SdkException | UncheckedIOException | IllegalArgumentException failed) {
       throw failure("a download", failed);
     }
   }
 
-  private static Slice readRange(GetObjectResponse response, InputStream body, int length)
-      throws IOException {
+  private static int announcedLength(GetObjectResponse response, int length) throws IOException {
     requireNoPage(response);
     long announced = Objects.requireNonNullElse(response.contentLength(), (long) length);
     if (announced > length) {
       throw new IOException("the store ignores the range");
     }
-    byte[] bytes = new byte[(int) announced];
+    return (int) announced;
+  }
+
+  private static Slice readBlock(InputStream body, int length) throws IOException {
+    byte[] bytes = new byte[length];
     if (body.readNBytes(bytes, 0, bytes.length) < bytes.length) {
       throw new IOException("the response ended early");
     }

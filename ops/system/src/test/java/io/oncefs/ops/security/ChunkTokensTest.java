@@ -136,13 +136,15 @@ class ChunkTokensTest {
   void aTokenWorksForItsOperationsOnly() throws Exception {
     Tail drop = CLUSTER.tail(ofBob, "/d/drop");
     assertRead("bob may not read", drop, drop.token());
+    ChunkRequest prefetch = new ChunkRequest.Prefetch(drop.chunk().chunk(), 0, 1);
+    assertSays("bob may not read", send(anonymous, drop, drop.token(), prefetch));
 
     Tail tail = CLUSTER.tail(ofBob, "/d/a");
     ChunkRequest open =
         new ChunkRequest.OpenWriter(
             tail.chunk().chunk(), WriterId.named("@bob/w"), 1, new WriterEpoch(0));
     assertSays("bob may not write", send(anonymous, tail, tail.token(), open));
-    assertSays("only reads are answered", sendBulk(tail, tail.token(), open));
+    assertSays("bob may not write", sendBulk(tail, tail.token(), open));
   }
 
   @Test

@@ -3,11 +3,16 @@ package io.oncefs.client.session.read;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.client.session.read.ChunkLocationCache.CachedChunk;
 import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileLayout.Truncations;
 import io.oncefs.protocol.file.Revisions;
+import io.oncefs.protocol.rpc.CallListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -187,6 +192,43 @@ public final class FileReadSession {
   CompletableFuture<List<Slice>> readPiece(long offset, int count, long provenLength) {
     return sizeEstimator.timed(
         count, () -> start(result -> readFully(offset, count, provenLength, result)));
+  }
+
+  /**
+   * Announces the ranges of chunks in buckets that lie wholly between two file offsets, so that
+   * their servers download them early. Nothing depends on the replies.
+   *
+   * @param end the offset at which the reader stops, and with it the last range
+   * @return the offset at which to continue
+   */
+  long prefetch(long from, long to, long end) {
+    long at = from;
+    for (CachedChunk cached = source.chunks().known(at);
+        cached != null && at < to;
+        cached = source.chunks().known(at)) {
+      ChunkInfo chunk = cached.chunk();
+      long next = cached.start() + cached.committed();
+      if (chunk.isInBucket() && !chunk.description().replicas().isEmpty()) {
+        long offsetInChunk = chunk.offsetInChunk() + at - chunk.start();
+        next =
+            Math.min(
+                Math.min(next, end),
+                at + Limits.PREFETCH_BYTES_MAX - offsetInChunk % Limits.PREFETCH_BYTES_MAX);
+        if (next > to) {
+          break;
+        }
+        context
+            .chunkCalls()
+            .call(
+                source.inOrder(chunk, at, end).get(0).destination(),
+                new ChunkRequest.Prefetch(
+                    chunk.description().chunk(), offsetInChunk, (int) (next - at)),
+                context.settings().readAttemptNanos(),
+                CallListener.of(reply -> {}, (failure, detail) -> {}));
+      }
+      at = next;
+    }
+    return at;
   }
 
   /** Starts a read and returns its future. The read is not started if the client is closed. */

@@ -1,17 +1,19 @@
 package io.oncefs.client.session.read;
 
+import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.runtime.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats an unusually slow read at a second replica (Dean and Barroso, The Tail at Scale, 2013),
  * so a paused server delays readers by milliseconds instead of a timeout. Beyond a small burst, at
  * most one read in {@link #ONE_IN} is repeated, because extra work would slow an overloaded cluster
- * further.
+ * further. That limit does not hold for the reads that a hung server keeps waiting.
  *
  * <p>One periodic check covers all reads, since a timer for each would cost more than the read.
  */
@@ -22,6 +24,24 @@ public final class HedgedReads {
   private static final long WAIT_NANOS_MIN = 10_000_000L;
 
   private static final long WAIT_NANOS_MAX = 1_000_000_000L;
+
+  /**
+   * The wait for coded bytes. Another server would ask the same holder first, so it helps only if
+   * that hangs.
+   */
+  private static final long CODED_WAIT_NANOS = 300_000_000L;
+
+  /**
+   * A server counts as hung if another has overtaken it, and it still keeps a read waiting for this
+   * long.
+   */
+  private static final long HUNG_NANOS = 300_000_000L;
+
+  /**
+   * The wait for bytes from a bucket. Another server would download them again, and is rarely
+   * faster.
+   */
+  private static final long BUCKET_WAIT_NANOS = 1_000_000_000L;
 
   /** Larger reads have a latency estimate of their own. */
   private static final int SMALL_BYTES_MAX = 64 << 10;
@@ -88,16 +108,25 @@ public final class HedgedReads {
     long largeThreshold = Math.max(smallThreshold, threshold(large));
     waiting.removeIf(
         each -> {
-          boolean isLate =
-              each.waitedNanos()
-                  >= (estimatorFor(each.bytes()) == small ? smallThreshold : largeThreshold);
-          if (!isLate || tokens < ONE_IN) {
+          long threshold = estimatorFor(each.bytes()) == small ? smallThreshold : largeThreshold;
+          if (each.waitedNanos() < waitFor(each.chunk(), threshold)) {
             return false;
           }
-          tokens -= ONE_IN;
+          if (tokens >= ONE_IN) {
+            tokens -= ONE_IN;
+          } else if (each.waitedNanos() < HUNG_NANOS || !each.waitsForSuspect()) {
+            return false;
+          }
           each.hedge();
           return true;
         });
+  }
+
+  private static long waitFor(@Nullable ChunkInfo chunk, long threshold) {
+    if (chunk == null || chunk.tier().isEmpty()) {
+      return threshold;
+    }
+    return chunk.isInBucket() ? BUCKET_WAIT_NANOS : CODED_WAIT_NANOS;
   }
 
   private static long threshold(LatencyEstimator latency) {

@@ -1,6 +1,7 @@
 package io.oncefs.client.session.read;
 
 import io.oncefs.common.Checks;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,13 +14,20 @@ import java.util.concurrent.Semaphore;
  * fewer and smaller pieces, so that none times out. It starts with a single small piece, in case
  * the reader wants no more. All readers of a client share one budget, and a reader that gets none
  * of it fetches one piece at a time. One thread reads, and any thread may end it.
+ *
+ * <p>A bucket takes long to answer, so the ranges of cold chunks are announced to their servers
+ * even earlier. That distance grows with the bytes read.
  */
 public final class ReadAhead {
+  private static final long PREFETCH_DISTANCE_MAX = 4L * Limits.PREFETCH_BYTES_MAX;
+
   private final FileReadSession file;
+  private final long start;
   private final long end;
   private final int windowMax;
   private final Deque<CompletableFuture<List<Slice>>> inFlight = new ArrayDeque<>();
   private long requestedTo;
+  private long prefetchedTo;
   private int pieceBytes = ReadSizeEstimator.INITIAL_BYTES;
 
   /** How many pieces to keep in flight in addition to the one that the reader waits for. */
@@ -34,6 +42,7 @@ public final class ReadAhead {
   public ReadAhead(FileReadSession file, long from, long end, long bytes) {
     Checks.argument(from >= 0 && from <= end, "%s is not within %s", from, end);
     this.file = file;
+    this.start = from;
     this.end = end;
     this.windowMax = (int) Math.max(1, bytes / FileReadSession.PIECE_BYTES);
     this.requestedTo = from;
@@ -60,7 +69,18 @@ public final class ReadAhead {
     }
     fillWindow(Math.min(window, Math.max(1, file.bytesInTime() / FileReadSession.PIECE_BYTES)));
     window = Math.min(windowMax, Math.max(1, window * 2));
+    if (!ended) {
+      prefetch();
+    }
     return piece;
+  }
+
+  private void prefetch() {
+    long distance =
+        Math.min(Math.min(PREFETCH_DISTANCE_MAX, file.bytesInTime()), 2 * (requestedTo - start));
+    prefetchedTo =
+        file.prefetch(
+            Math.max(prefetchedTo, requestedTo), Math.min(end, requestedTo + distance), end);
   }
 
   /** Stops reading ahead. The pieces in flight release their permits when they arrive. */

@@ -2,7 +2,11 @@ package io.oncefs.client.session.read;
 
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ReplicaLocation;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -20,13 +24,26 @@ public record ReadContext(
   static final int STRIPE_BYTES = 16 << 20;
 
   /**
-   * Returns the replicas in the order in which to try them for this file offset.
+   * Returns the servers in the order in which to try them for this file offset.
    *
    * @param length the known length of the file
    */
-  List<ReplicaLocation> inOrder(List<ReplicaLocation> replicas, long offset, long length) {
-    long firstReplica = firstReplica(chunks.file(), preferred, offset, length);
-    return health.inOrder(replicas, Math.floorMod(firstReplica, replicas.size()));
+  List<ReplicaLocation> inOrder(ChunkInfo chunk, long offset, long length) {
+    List<ReplicaLocation> replicas = chunk.description().replicas();
+    if (chunk.tier().isEmpty()) {
+      long firstReplica = firstReplica(chunks.file(), preferred, offset, length);
+      return health.inOrder(replicas, Math.floorMod(firstReplica, replicas.size()));
+    }
+    // The servers take turns by the ranges that they download, so that none is downloaded twice.
+    long offsetInChunk = chunk.offsetInChunk() + offset - chunk.start();
+    List<ReplicaLocation> servers = new ArrayList<>(replicas);
+    Collections.rotate(servers, (int) -(offsetInChunk / Limits.PREFETCH_BYTES_MAX));
+    ChunkInfo.DataFragment fragment = chunk.dataFragmentAt(offsetInChunk);
+    if (fragment != null) {
+      servers.removeIf(each -> each.store().equals(fragment.holder().store()));
+      servers.add(0, fragment.holder());
+    }
+    return health.inOrder(servers, 0);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.oncefs.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -19,6 +20,9 @@ public final class ReplicaHealth {
   private final Clock clock;
   private final Map<StoreId, Long> failedNanos = new ConcurrentHashMap<>();
 
+  /** The servers that have sent no reply since a hedged request was answered before theirs. */
+  private final Set<StoreId> overtaken = ConcurrentHashMap.newKeySet();
+
   public ReplicaHealth(Clock clock) {
     this.clock = clock;
   }
@@ -31,6 +35,23 @@ public final class ReplicaHealth {
     if (failedNanos.size() < STORES_MAX) {
       failedNanos.put(store, now);
     }
+  }
+
+  void onOvertaken(StoreId store) {
+    if (overtaken.size() >= STORES_MAX) {
+      overtaken.clear();
+    }
+    overtaken.add(store);
+  }
+
+  void onReply(StoreId store) {
+    if (!overtaken.isEmpty()) {
+      overtaken.remove(store);
+    }
+  }
+
+  boolean isOvertaken(StoreId store) {
+    return overtaken.contains(store);
   }
 
   /** Notes that the server was the first to answer a read correctly. */

@@ -8,6 +8,8 @@ import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.Backoff;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -160,18 +162,22 @@ final class ReplicaRead {
       return;
     }
     current = found;
-    replicas = source.inOrder(found.chunk().description().replicas(), offset, provenLength);
+    replicas = source.inOrder(found.chunk(), offset, provenLength);
     tried = 0;
     unanswered = 0;
     boolean several = replicas.size() > 1;
-    sendToNext(found);
+    sendToNext(found, null);
     if (several) {
       source.hedging().watch(this);
     }
   }
 
-  /** Sends the request last, because its reply may be handled on another thread at once. */
-  private void sendToNext(CachedChunk cached) {
+  /**
+   * Sends the request last, because its reply may be handled on another thread at once.
+   *
+   * @param slow for a hedged request, the server that has not answered yet
+   */
+  private void sendToNext(CachedChunk cached, @Nullable StoreId slow) {
     ReplicaLocation replica = replicas.get(tried);
     tried++;
     unanswered++;
@@ -189,7 +195,7 @@ final class ReplicaRead {
             replica.destination(),
             new Read(chunk, skipped + offsetInExtent, wanted, skipped + cached.committed(), 0),
             Math.max(1, timeoutNanos),
-            new Attempt(cached, replica, wanted, now));
+            new Attempt(cached, replica, wanted, now, slow));
   }
 
   /** Whether the read has completed. Thread-safe. */
@@ -206,12 +212,23 @@ final class ReplicaRead {
     return max;
   }
 
+  /** Returns the chunk that it waits for, or null between two rounds. */
+  @Nullable ChunkInfo chunk() {
+    return current == null ? null : current.chunk();
+  }
+
+  /** Whether the server that it waits for has sent no reply since another has overtaken it. */
+  boolean waitsForSuspect() {
+    return current != null && source.health().isOvertaken(replicas.get(tried - 1).store());
+  }
+
   /** Sends a hedged request to the next replica, and marks the slow one for other readers. */
   void hedge() {
     CachedChunk cached = current;
     if (cached != null && !isDone() && tried < replicas.size()) {
-      source.health().failed(replicas.get(tried - 1).store());
-      sendToNext(cached);
+      StoreId slow = replicas.get(tried - 1).store();
+      source.health().failed(slow);
+      sendToNext(cached, slow);
     }
   }
 
@@ -221,22 +238,35 @@ final class ReplicaRead {
     private final ReplicaLocation replica;
     private final int wanted;
     private final long sentNanos;
+    private final @Nullable StoreId slow;
 
-    Attempt(CachedChunk cached, ReplicaLocation replica, int wanted, long sentNanos) {
+    Attempt(
+        CachedChunk cached,
+        ReplicaLocation replica,
+        int wanted,
+        long sentNanos,
+        @Nullable StoreId slow) {
       this.cached = cached;
       this.replica = replica;
       this.wanted = wanted;
       this.sentNanos = sentNanos;
+      this.slow = slow;
     }
 
     @Override
     public void onReply(ChunkReply reply) {
+      source.health().onReply(replica.store());
       if (!(reply instanceof ReadBytes read) || read.bytes().length() == 0 || !isIntact(read)) {
         context.loop().execute(() -> onProblem(reply));
       } else if (bytes.complete(read.bytes())) {
         // Only the replica that answered first counts.
         source.health().onSuccess(replica.store());
-        source.hedging().recordLatency(max, context.now() - sentNanos);
+        if (slow != null) {
+          source.health().onOvertaken(slow);
+        }
+        if (cached.chunk().tier().isEmpty()) {
+          source.hedging().recordLatency(max, context.now() - sentNanos);
+        }
       }
     }
 
@@ -298,7 +328,7 @@ final class ReplicaRead {
               + ": "
               + problem);
       if (tried < replicas.size()) {
-        sendToNext(cached);
+        sendToNext(cached, null);
       } else if (unanswered == 0) {
         nextRound(() -> relocate(cached));
       }

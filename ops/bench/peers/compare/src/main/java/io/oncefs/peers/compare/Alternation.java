@@ -24,10 +24,10 @@ record Alternation(int pairs, Duration slice, Duration warmUpMax) {
    */
   private static final double COMPILER_SHARE_MAX = 0.1;
 
-  Result measure(Work work, Contender ours, Contender theirs)
+  Result measure(Row row, Contender ours, Contender theirs)
       throws IOException, InterruptedException {
-    double ourWarmUp = openAndWarmUp(work, ours);
-    double theirWarmUp = openAndWarmUp(work, theirs);
+    double ourWarmUp = openAndWarmUp(row.work(), ours);
+    double theirWarmUp = openAndWarmUp(row.peer().counterpartOf(row.work()), theirs);
     System.err.printf(Locale.ROOT, "warmed up for %.0f s and %.0f s%n", ourWarmUp, theirWarmUp);
     List<Turn> ourTurns = new ArrayList<>();
     List<Turn> theirTurns = new ArrayList<>();

@@ -74,8 +74,8 @@ public final class Compare implements Callable<Integer> {
   @Parameters(
       paramLabel = "ROW",
       description =
-          "A row such as hdfs.read-cold, or a peer: self, machine, secure, kafka, hdfs, minio or"
-              + " bookkeeper. Default: all.")
+          "A row such as hdfs.read-cold, or a peer: self, machine, secure, curl, replicated,"
+              + " kafka, hdfs, minio or bookkeeper. Default: all.")
   private List<String> names = List.of();
 
   /**
@@ -164,7 +164,7 @@ public final class Compare implements Callable<Integer> {
     return out.resolve(row.name() + ".json");
   }
 
-  /** One OnceFS cluster serves all rows. Each peer runs only during its own. */
+  /** One OnceFS cluster serves most rows. Each peer runs only during its own. */
   private void measure(List<Row> rows, Workers workers) throws IOException, InterruptedException {
     if (rows.isEmpty()) {
       return;
@@ -172,10 +172,10 @@ public final class Compare implements Callable<Integer> {
     try (WorkerProcess oncefs = workers.startOnceFs()) {
       for (int next = 0; next < rows.size(); ) {
         Peer peer = rows.get(next).peer();
-        try (WorkerProcess other = workers.start(peer)) {
-          boolean secure = peer == Peer.SECURE;
+        try (WorkerProcess own = peer.needsOwnCluster() ? workers.startOnceFsFor(peer) : null;
+            WorkerProcess other = peer.isCommonCluster() ? null : workers.start(peer)) {
           while (next < rows.size() && rows.get(next).peer() == peer) {
-            measure(rows.get(next++), secure ? other : oncefs, secure ? oncefs : other);
+            measure(rows.get(next++), own == null ? oncefs : own, other == null ? oncefs : other);
           }
         }
       }
@@ -186,7 +186,7 @@ public final class Compare implements Callable<Integer> {
       throws IOException, InterruptedException {
     System.err.println("measuring " + row.name());
     Result result =
-        new Alternation(pairs, SLICE, Duration.ofSeconds(warmUp)).measure(row.work(), ours, theirs);
+        new Alternation(pairs, SLICE, Duration.ofSeconds(warmUp)).measure(row, ours, theirs);
     Files.write(file(row), JSON.writeValueAsBytes(result));
     System.err.println(Table.line(row, result));
   }

@@ -9,6 +9,8 @@ enum Peer {
   SELF("OnceFS", Work.APPEND_256),
   MACHINE("Disk and loopback", Work.APPEND_256, Work.APPEND_16, Work.APPEND_1),
   SECURE("OnceFS without TLS", Work.APPEND_256, Work.READ_WARM),
+  CURL("curl", Work.READ_TIER, Work.READ_TIER_DELAYED),
+  REPLICATED("A replicated read", Work.READ_CODED, Work.READ_DEGRADED),
   KAFKA("Kafka", Work.APPEND_256, Work.TRANSACTION),
   HDFS("HDFS", Work.WRITE, Work.READ_WARM, Work.READ_COLD, Work.STAT, Work.CREATE, Work.SMALL_FILE),
   MINIO("MinIO", Work.PUT_SMALL, Work.GET_SMALL, Work.PUT_LARGE, Work.GET_LARGE),
@@ -31,5 +33,20 @@ enum Peer {
   /** Returns the work that the table compares with this peer. */
   List<Work> works() {
     return works;
+  }
+
+  /** Whether OnceFS needs another cluster for these rows than for the others. */
+  boolean needsOwnCluster() {
+    return this == SECURE || this == CURL || this == REPLICATED;
+  }
+
+  /** Whether the peer is the cluster of the other rows. */
+  boolean isCommonCluster() {
+    return this == SECURE || this == REPLICATED;
+  }
+
+  /** Returns what the peer does while OnceFS does this work. */
+  Work counterpartOf(Work work) {
+    return this == REPLICATED ? Work.READ_WARM : work;
   }
 }

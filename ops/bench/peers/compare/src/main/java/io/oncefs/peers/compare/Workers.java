@@ -1,5 +1,6 @@
 package io.oncefs.peers.compare;
 
+import io.oncefs.peers.sides.CurlSide;
 import io.oncefs.peers.sides.MachineSide;
 import io.oncefs.peers.sides.MinioSide;
 import io.oncefs.peers.sides.OnceFsSide;
@@ -32,11 +33,19 @@ record Workers(Path modules, Path installation, Path baseline, String minio, Pat
     return oncefs("oncefs", installation, false);
   }
 
+  /** Starts the cluster of a peer that {@link Peer#needsOwnCluster}. */
+  WorkerProcess startOnceFsFor(Peer peer) throws IOException {
+    return oncefs(
+        "oncefs-" + peer.name().toLowerCase(Locale.ROOT), installation, peer == Peer.SECURE);
+  }
+
   WorkerProcess start(Peer peer) throws IOException {
     String name = peer.name().toLowerCase(Locale.ROOT);
     return switch (peer) {
       case SELF -> oncefs(name, baseline, false);
-      case SECURE -> oncefs(name, installation, true);
+      case SECURE, REPLICATED ->
+          throw new IllegalArgumentException(peer + " has no worker of its own");
+      case CURL -> start(name, classPath(installation), CurlSide.class.getName());
       case MACHINE -> start(name, classPath(installation), MachineSide.class.getName());
       case MINIO -> start(name, classPath(installation), MinioSide.class.getName(), minio);
       case KAFKA -> start(name, classPath(name), "io.oncefs.peers.kafka.KafkaSide");
@@ -78,6 +87,7 @@ record Workers(Path modules, Path installation, Path baseline, String minio, Pat
     command.addAll(
         List.of(
             "-Xmx1g",
+            "-Doncefs.seaweedfs=" + modules.resolve("../../interop/seaweedfs"),
             "-Djava.io.tmpdir=" + directory,
             "-cp",
             classPath,

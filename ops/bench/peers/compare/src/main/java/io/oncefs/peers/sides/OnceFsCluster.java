@@ -8,6 +8,7 @@ import io.oncefs.peers.worker.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,29 @@ final class OnceFsCluster {
           "--dir=" + home);
       chunkservers = count;
     }
+  }
+
+  void killChunkservers(int count) throws IOException {
+    pids().entrySet().stream()
+        .filter(each -> each.getKey().startsWith("chunkserver"))
+        .limit(count)
+        .forEach(
+            each -> ProcessHandle.of(each.getValue()).ifPresent(ProcessHandle::destroyForcibly));
+  }
+
+  /** Defines a tier in the {@link Bucket} on this loopback port. */
+  void addTier(String name, int port, String credentials) throws Exception {
+    Files.writeString(
+        home.resolve("tier-credentials"),
+        credentials,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+    run(
+        "tier",
+        "set",
+        name,
+        "s3://" + Bucket.NAME + "/" + name,
+        "--endpoint=http://127.0.0.1:" + port);
   }
 
   /** Starts a gateway that requires signed requests, and returns a client for it. */

@@ -4,6 +4,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.ReadChannel;
+import io.oncefs.client.StoragePolicy;
 import io.oncefs.client.Transaction;
 import io.oncefs.peers.worker.Appends;
 import io.oncefs.peers.worker.Kills;
@@ -18,9 +19,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -31,15 +34,20 @@ import org.jspecify.annotations.Nullable;
 public final class OnceFsSide implements Side {
   private static final int REPLICAS = 3;
   private static final String SEQUENTIAL = "/sequential";
+  private static final String CODED = "/coded";
+  private static final int FRAGMENTS = 5;
 
+  private final Path directory;
   private final Servers commands;
   private final OnceFsCluster cluster;
   private final boolean secure;
   private @Nullable OnceFs client;
   private @Nullable S3Objects gateway;
+  private @Nullable Bucket bucket;
   private int opened;
 
   private OnceFsSide(Path directory, Path installation, boolean secure) {
+    this.directory = directory;
     this.commands = new Servers(directory);
     this.cluster = new OnceFsCluster(commands, installation, directory.resolve("cluster"));
     this.secure = secure;
@@ -72,6 +80,8 @@ public final class OnceFsSide implements Side {
               .withFinish(() -> delete(path));
       case READ_WARM -> Loops.serial(sequentialRead());
       case READ_COLD -> Loops.once(sequentialRead()).withPrepare(commands::evictFromPageCache);
+      case READ_TIER, READ_TIER_DELAYED -> tierReads(work, path);
+      case READ_CODED, READ_DEGRADED -> codedReads(work);
       case RANDOM_READ -> randomReads(path);
       case STAT -> stats(path);
       case CREATE ->
@@ -122,6 +132,47 @@ public final class OnceFsSide implements Side {
       write(SEQUENTIAL, Work.SEQUENTIAL_BYTES);
     }
     return () -> Loops.drain(fs().open(SEQUENTIAL), Work.SEQUENTIAL_BYTES);
+  }
+
+  private Workload tierReads(Work work, String path) throws Exception {
+    if (bucket == null) {
+      bucket = Bucket.start(commands, directory);
+    }
+    String tier = path.substring(1);
+    cluster.addTier(tier, bucket.portFor(work), bucket.credentials(tier));
+    writeImages(path, tier);
+    bucket.startDelaying();
+    return imageReads(path);
+  }
+
+  private Workload codedReads(Work work) throws Exception {
+    if (!fs().exists(CODED)) {
+      cluster.runChunkservers(FRAGMENTS);
+      writeImages(CODED, "3+2");
+    }
+    if (work == Work.READ_DEGRADED) {
+      cluster.killChunkservers(2);
+    }
+    return imageReads(CODED);
+  }
+
+  /** Writes a file, and waits until all of it is in a tier, and no longer in replicas. */
+  private void writeImages(String path, String tier) throws Exception {
+    write(path, Work.IMAGE_BYTES);
+    // An open chunk would not move.
+    fs().finish(path);
+    fs().setStoragePolicy(path, new StoragePolicy(tier, Duration.ZERO));
+    for (long end = Work.IMAGE_BYTES / 4; end <= Work.IMAGE_BYTES; end += Work.IMAGE_BYTES / 4) {
+      long length = end;
+      commands.await(
+          "chunks to move to " + tier,
+          () ->
+              fs().locations(path, 0, length).stream().allMatch(each -> each.tier().equals(tier)));
+    }
+  }
+
+  private Workload imageReads(String path) {
+    return Loops.serial(() -> Loops.drain(fs().open(path), Work.IMAGE_BYTES));
   }
 
   private Workload randomReads(String path) throws IOException {
@@ -175,7 +226,9 @@ public final class OnceFsSide implements Side {
 
   @Override
   public Map<String, Long> servers() throws IOException {
-    return cluster.pids();
+    Map<String, Long> pids = new TreeMap<>(cluster.pids());
+    pids.putAll(commands.pids());
+    return pids;
   }
 
   @Override

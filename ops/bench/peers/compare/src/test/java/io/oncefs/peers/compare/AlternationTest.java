@@ -37,7 +37,9 @@ class AlternationTest {
       theirs.rate = () -> speed[slices];
 
       Quartiles found =
-          new Alternation(15, SLICE, Duration.ZERO).measure(Work.STAT, ours, theirs).ratio();
+          new Alternation(15, SLICE, Duration.ZERO)
+              .measure(new Row(Peer.SELF, Work.STAT), ours, theirs)
+              .ratio();
 
       assertEquals(1, found.lower() / ratio, 0.07, "seed " + seed);
       assertEquals(1, found.upper() / ratio, 0.07, "seed " + seed);
@@ -50,7 +52,8 @@ class AlternationTest {
     theirs.compilingSlices = 1_000;
 
     Result result =
-        new Alternation(1, SLICE, Duration.ofSeconds(20)).measure(Work.STAT, ours, theirs);
+        new Alternation(1, SLICE, Duration.ofSeconds(20))
+            .measure(new Row(Peer.SELF, Work.STAT), ours, theirs);
 
     assertEquals(7, result.ourWarmUpSeconds());
     assertEquals(20, result.theirWarmUpSeconds());
@@ -59,7 +62,10 @@ class AlternationTest {
   @Test
   void chargesASideForItsSliceAndWhatFollowsButNotForPreparation() throws Exception {
     Turn turn =
-        new Alternation(1, SLICE, Duration.ZERO).measure(Work.STAT, ours, theirs).ours().get(0);
+        new Alternation(1, SLICE, Duration.ZERO)
+            .measure(new Row(Peer.SELF, Work.STAT), ours, theirs)
+            .ours()
+            .get(0);
 
     assertEquals(Fake.RUN_CPU + Fake.SETTLE_CPU, turn.cpu().total());
     assertEquals(0, turn.idleCpuSeconds());
@@ -67,7 +73,7 @@ class AlternationTest {
 
   @Test
   void warmsUpForKillsWithAppends() throws Exception {
-    new Alternation(1, SLICE, SLICE).measure(Work.KILL, ours, theirs);
+    new Alternation(1, SLICE, SLICE).measure(new Row(Peer.SELF, Work.KILL), ours, theirs);
 
     assertEquals(
         List.of(

@@ -11,6 +11,10 @@ public enum Work {
   WRITE("Write 512 MiB", Unit.BYTES),
   READ_WARM("Read 2 GiB, warm", Unit.BYTES),
   READ_COLD("Read 2 GiB, cold", Unit.BYTES),
+  READ_TIER("Read 1 GiB from a bucket", Unit.BYTES),
+  READ_TIER_DELAYED("Read 1 GiB from a bucket, 50 ms for each request", Unit.BYTES),
+  READ_CODED("Read 1 GiB, coded as 3+2", Unit.BYTES),
+  READ_DEGRADED("Read 1 GiB, coded as 3+2, two servers down", Unit.BYTES),
   RANDOM_READ("Random 4 KiB read, x16", Unit.OPERATIONS),
   STAT("Stat, x16", Unit.OPERATIONS),
   CREATE("Create, x16", Unit.OPERATIONS),
@@ -33,6 +37,9 @@ public enum Work {
 
   /** The size of the file for sequential reads. */
   public static final long SEQUENTIAL_BYTES = 2L << 30;
+
+  /** The size of the file that is read from a bucket or from fragments. */
+  public static final long IMAGE_BYTES = 1L << 30;
 
   /** How many files or objects the lookups choose from. */
   public static final int LOOKUP_NAMES = 1_000;

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how the lane of appends moves to the bulk port and back, over real sockets. */
 @Timeout(120)
+@SuppressWarnings("FutureReturnValueIgnored") // The outcomes are collected in a list.
 class BulkLanesTest {
   private static final int MIB = 1 << 20;
   private static final ChunkReply DONE = new ChunkReply.Done();

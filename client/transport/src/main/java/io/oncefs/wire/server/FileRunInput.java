@@ -39,7 +39,7 @@ final class FileRunInput implements ChunkedInput<ByteBuf> {
   }
 
   @Override
-  @Deprecated
+  @SuppressWarnings("deprecation") // The interface still requires it.
   public ByteBuf readChunk(ChannelHandlerContext context) throws IOException {
     return readChunk(context.alloc());
   }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the buffers of all requests together. Uploads may take three quarters of the budget, so
- * that slow ones cannot block reads and listings.
+ * that slow ones cannot block reads and listings. While half of the budget is free, an eighth of it
+ * may widen the windows of a few long transfers.
  */
 final class BufferBudget {
   private static final int KIB = 1 << 10;
@@ -21,6 +22,7 @@ final class BufferBudget {
   private final int uploadsKib;
   private final Semaphore total;
   private final Semaphore uploads;
+  private final Semaphore spare;
   private final Duration wait;
 
   BufferBudget(long bytes, Duration wait) {
@@ -28,6 +30,7 @@ final class BufferBudget {
     this.uploadsKib = totalKib / 4 * 3;
     this.total = new Semaphore(totalKib, true);
     this.uploads = new Semaphore(uploadsKib, true);
+    this.spare = new Semaphore(totalKib / 8);
     this.wait = wait;
   }
 
@@ -51,27 +54,22 @@ final class BufferBudget {
   }
 
   /**
-   * Takes so many bytes only if more than half of the budget stays free. Returns the action that
-   * releases them, or null.
+   * Takes so many bytes without waiting, if they are spare. Returns the action that releases them,
+   * or null.
    */
   @Nullable Runnable reserveSpare(int bytes) {
     int kib = bytes / KIB;
-    return total.availablePermits() - kib > totalKib / 2 && reserveNow(kib)
-        ? () -> {
-          total.release(kib);
-          uploads.release(kib);
-        }
-        : null;
-  }
-
-  /** Spare bytes always count as an upload's, so that reads keep their quarter. */
-  private boolean reserveNow(int kib) {
-    if (!uploads.tryAcquire(kib)) {
-      return false;
+    if (!spare.tryAcquire(kib)) {
+      return null;
     }
-    boolean reserved = total.tryAcquire(kib);
-    uploads.release(reserved ? 0 : kib);
-    return reserved;
+    if (total.availablePermits() - kib <= totalKib / 2 || !total.tryAcquire(kib)) {
+      spare.release(kib);
+      return null;
+    }
+    return () -> {
+      total.release(kib);
+      spare.release(kib);
+    };
   }
 
   private boolean acquire(Semaphore from, int kib) {

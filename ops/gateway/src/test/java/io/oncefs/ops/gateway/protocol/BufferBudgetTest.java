@@ -37,14 +37,14 @@ class BufferBudgetTest {
   }
 
   @Test
-  void spareBytesLeaveHalfOfTheBudgetFree() throws Exception {
-    Runnable spare = budget.reserveSpare(MIB);
-    assertNull(budget.reserveSpare(MIB));
-    Runnable upload = budget.reserve(2 * MIB, true);
-    assertRefused(true);
-    budget.reserve(MIB, false).run();
+  void spareBytesAreFewAndTakeNothingFromUploads() throws Exception {
+    Runnable spare = budget.reserveSpare(MIB / 2);
+    assertNull(budget.reserveSpare(MIB / 4));
+    Runnable upload = budget.reserve(3 * MIB, true);
+    budget.reserve(MIB / 2, false).run();
     spare.run();
+    assertNull(budget.reserveSpare(MIB / 4));
     upload.run();
-    budget.reserve(3 * MIB, true).run();
+    budget.reserveSpare(MIB / 2).run();
   }
 }

@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
  * <pre>
  * hello   = "oncefs" %x00.01
  * frame   = 4octet 4octet message content    ; the lengths of both
- * message = ChunkCall / ChunkAnswer
+ * message = ChunkCall / ChunkAnswer          ; without others
  * content = *octet                           ; replaces the content of a ReadBytesReply
  * </pre>
  *
@@ -62,7 +62,7 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
   static final int GREETING_SECONDS_MAX = 10;
 
   /** The TCP keepalive interval of an idle connection. */
-  private static final int PROBE_SECONDS = 10;
+  private static final int KEEPALIVE_SECONDS = 10;
 
   private static final long HELLO = 0x6f6e_6365_6673_0001L;
   private static final int HEAD_BYTES = Long.BYTES;
@@ -161,8 +161,8 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
     // idle.
     ChannelConfig config = context.channel().config();
     config.setOption(EpollChannelOption.TCP_USER_TIMEOUT, SILENCE_MILLIS_MAX);
-    config.setOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_SECONDS);
-    config.setOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_SECONDS);
+    config.setOption(EpollChannelOption.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
+    config.setOption(EpollChannelOption.TCP_KEEPINTVL, KEEPALIVE_SECONDS);
     scheduleHelloTimeout(context);
   }
 

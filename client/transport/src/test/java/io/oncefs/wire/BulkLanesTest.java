@@ -240,7 +240,7 @@ class BulkLanesTest {
           await(append(200_000));
         }
         assertAllArrivedInOrder();
-        assertEquals(0, released.getInputStream().available());
+        assertEquals(-1, released.getInputStream().read());
       }
     }
   }

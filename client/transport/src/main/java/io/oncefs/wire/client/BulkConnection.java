@@ -170,10 +170,11 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
   @Override
   protected synchronized void onHello(ChannelHandlerContext context) {
     if (state == State.CONNECTING) {
+      // A failed write ends the connection at once, so the state is set first.
+      state = State.GREETED;
       encryptWholeBuffers(context);
       send(context, hello());
       send(context, frameHeader(context.alloc(), PROBE, 0));
-      state = State.GREETED;
     }
   }
 
@@ -286,6 +287,9 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
         state = forReads ? State.OPEN : State.PROBED;
       }
       answered = calls.takeAnswered(answer.getId());
+    }
+    if (answer.getId() == PROBE.getId() && !answer.hasDone() && !forReads) {
+      end("the server answers only reads");
     }
     if (answered != null) {
       ListenerRunner.run(network.host().faults(), () -> deliver(answered, answer, content));

@@ -32,7 +32,7 @@ public final class BulkServer implements AutoCloseable {
 
   /**
    * The unsent replies and incomplete calls of all clients may take one part in this many of the
-   * network's memory.
+   * direct memory, or of the heap if that is smaller. The calls are on the heap.
    */
   private static final int UNSENT_SHARE = 4;
 
@@ -78,7 +78,10 @@ public final class BulkServer implements AutoCloseable {
     ChannelGroup channels = new DefaultChannelGroup(network.threads().next(), true);
     Set<BulkServerHandler> connections = ConcurrentHashMap.newKeySet();
     MemoryLimiter memory =
-        new MemoryLimiter(PlatformDependent.maxDirectMemory() / UNSENT_SHARE, connections);
+        new MemoryLimiter(
+            Math.min(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory())
+                / UNSENT_SHARE,
+            connections);
     Semaphore files = new Semaphore(filesMax);
     PeerConnection.Port port =
         new PeerConnection.Port("bulk", network, network.authenticator(), true);

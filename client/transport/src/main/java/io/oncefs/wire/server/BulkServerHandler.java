@@ -156,7 +156,12 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
   protected void onFrame(ChannelHandlerContext context, byte[] message, byte[] content)
       throws MalformedMessage {
     if (!finishing && connection.isOpen()) {
-      waiting.add(new Answer(context, codec().parse(message), message.length));
+      ChunkCall call = codec().parse(message);
+      if (call.getOthersCount() > 0) {
+        disconnect(context);
+        return;
+      }
+      waiting.add(new Answer(context, call, message.length));
       hold(message.length);
       dispatch(context);
     }

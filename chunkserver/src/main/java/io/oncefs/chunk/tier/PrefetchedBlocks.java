@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * everything twice. The blocks are not checked here. Thread-safe.
  */
 final class PrefetchedBlocks {
-  /** A block that has not been read for this long counts as abandoned. */
+  /** A block that has not been read for this long counts as abandoned once its room is needed. */
   private static final long KEPT_NANOS = 5_000_000_000L;
 
   private static final int ENTRY_BYTES = 256;
@@ -85,7 +85,7 @@ final class PrefetchedBlocks {
   /** Returns the blocks that the caller must download, by offset. */
   private synchronized Map<Long, Block> claim(
       ImageId image, List<Section> wanted, Predicate<Section> cached) {
-    dropAbandoned();
+    dropAbandoned(wanted.stream().mapToLong(each -> ENTRY_BYTES + (long) each.length()).sum());
     Map<Long, Block> claimed = new LinkedHashMap<>();
     for (Section each : wanted) {
       Key key = new Key(image, each.offset(), each.length());
@@ -102,10 +102,10 @@ final class PrefetchedBlocks {
     return claimed;
   }
 
-  private void dropAbandoned() {
+  private void dropAbandoned(long neededBytes) {
     for (Iterator<Block> each = blocks.values().iterator(); each.hasNext(); ) {
       Block block = each.next();
-      if (clock.nanos() - block.sinceNanos() < KEPT_NANOS) {
+      if (bytes + neededBytes <= bytesMax || clock.nanos() - block.sinceNanos() < KEPT_NANOS) {
         return;
       }
       if (block.bytes().isDone()) {

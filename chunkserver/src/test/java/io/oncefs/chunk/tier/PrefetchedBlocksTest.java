@@ -104,11 +104,13 @@ class PrefetchedBlocksTest {
   }
 
   @Test
-  void abandonedBlocksMakeRoom() throws IOException {
+  void abandonedBlocksMakeAsMuchRoomAsIsNeeded() throws IOException {
     blocks.download(IMAGE, sections(0, ROOM), each -> false, this::get);
     scheduler.after(6_000_000_000L, () -> {});
     scheduler.step();
     blocks.download(IMAGE, sections(10, 1), each -> false, this::get);
     assertEquals(expected(10), take(10));
+    assertNull(take(0));
+    assertEquals(expected(1), take(1));
   }
 }

@@ -30,6 +30,7 @@ class ImageReadTest {
   private static final int CHUNK_MIB = 20;
 
   private final World world = new World(3);
+  private long pauseMillis;
 
   @BeforeEach
   void writeTwoChunks() {
@@ -72,6 +73,7 @@ class ImageReadTest {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     while (all.size() < stop) {
       world.await(ahead.next()).forEach(each -> all.writeBytes(each.toBytes()));
+      world.runMillis(pauseMillis);
     }
     assertArrayEquals(Arrays.copyOf(world.cluster.content(), all.size()), all.toByteArray());
   }
@@ -146,5 +148,31 @@ class ImageReadTest {
     long before = world.scheduler.nowNanos();
     read(40 * MIB, 40 * MIB);
     assertTrue(world.scheduler.nowNanos() - before < 1_000_000_000);
+  }
+
+  @Test
+  void twoHungServersDelayAReaderByLessThanASecond() {
+    code();
+    world.network.silent.addAll(
+        List.of("holder1", world.cluster.chunks.get(1).description.primary().address()));
+    long before = world.scheduler.nowNanos();
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
+    world.await(file.read(23 * MIB, 1, 40 * MIB));
+    assertTrue(world.scheduler.nowNanos() - before < 1_000_000_000);
+  }
+
+  @Test
+  void announcesNothingFarAheadOfASlowReader() {
+    moveTo("archive");
+    pauseMillis = 700;
+    read(40 * MIB, 8 * MIB);
+    long second = world.cluster.chunks.get(1).id().value();
+    assertTrue(
+        prefetches().stream()
+            .noneMatch(
+                each ->
+                    each.getValue().chunk().value() == second
+                        && ((Prefetch) each.getValue()).offset() >= 8 * MIB),
+        prefetches()::toString);
   }
 }

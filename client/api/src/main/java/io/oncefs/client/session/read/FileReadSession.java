@@ -71,6 +71,10 @@ public final class FileReadSession {
     return new TailSession(context, source.chunks(), reopen(truncations), from, readAheadBytes);
   }
 
+  long now() {
+    return context.now();
+  }
+
   long truncations() {
     return truncations;
   }

@@ -109,7 +109,8 @@ public final class HedgedReads {
     waiting.removeIf(
         each -> {
           long threshold = estimatorFor(each.bytes()) == small ? smallThreshold : largeThreshold;
-          if (each.waitedNanos() < waitFor(each.chunk(), threshold)) {
+          ChunkInfo chunk = each.chunk();
+          if (each.waitedNanos() < waitFor(chunk, threshold)) {
             return false;
           }
           if (tokens >= ONE_IN) {
@@ -117,8 +118,8 @@ public final class HedgedReads {
           } else if (each.waitedNanos() < HUNG_NANOS || !each.waitsForSuspect()) {
             return false;
           }
-          each.hedge();
-          return true;
+          // A stripe survives two hung servers, so its reads stay watched.
+          return !(each.hedge() && chunk != null && !chunk.dataFragments().isEmpty());
         });
   }
 

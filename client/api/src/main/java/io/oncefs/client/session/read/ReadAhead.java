@@ -16,18 +16,27 @@ import java.util.concurrent.Semaphore;
  * of it fetches one piece at a time. One thread reads, and any thread may end it.
  *
  * <p>A bucket takes long to answer, so the ranges of cold chunks are announced to their servers
- * even earlier. That distance grows with the bytes read.
+ * even earlier. That distance follows what the reader has taken in the last second or two, so that
+ * no server keeps a range for long.
  */
 public final class ReadAhead {
   private static final long PREFETCH_DISTANCE_MAX = 4L * Limits.PREFETCH_BYTES_MAX;
 
+  private static final long PERIOD_NANOS = 1_000_000_000L;
+
   private final FileReadSession file;
-  private final long start;
+
   private final long end;
   private final int windowMax;
   private final Deque<CompletableFuture<List<Slice>>> inFlight = new ArrayDeque<>();
   private long requestedTo;
   private long prefetchedTo;
+  private long periodStartNanos;
+
+  /** About how many bytes the reader has taken in the current period, and in the one before it. */
+  private long taken;
+
+  private long takenBefore;
   private int pieceBytes = ReadSizeEstimator.INITIAL_BYTES;
 
   /** How many pieces to keep in flight in addition to the one that the reader waits for. */
@@ -42,7 +51,8 @@ public final class ReadAhead {
   public ReadAhead(FileReadSession file, long from, long end, long bytes) {
     Checks.argument(from >= 0 && from <= end, "%s is not within %s", from, end);
     this.file = file;
-    this.start = from;
+    this.periodStartNanos = file.now();
+
     this.end = end;
     this.windowMax = (int) Math.max(1, bytes / FileReadSession.PIECE_BYTES);
     this.requestedTo = from;
@@ -76,8 +86,15 @@ public final class ReadAhead {
   }
 
   private void prefetch() {
+    long elapsed = file.now() - periodStartNanos;
+    if (elapsed >= PERIOD_NANOS) {
+      takenBefore = elapsed < 2 * PERIOD_NANOS ? taken : 0;
+      taken = 0;
+      periodStartNanos += elapsed;
+    }
+    taken += pieceBytes;
     long distance =
-        Math.min(Math.min(PREFETCH_DISTANCE_MAX, file.bytesInTime()), 2 * (requestedTo - start));
+        Math.min(Math.min(PREFETCH_DISTANCE_MAX, file.bytesInTime()), 3 * (takenBefore + taken));
     prefetchedTo =
         file.prefetch(
             Math.max(prefetchedTo, requestedTo), Math.min(end, requestedTo + distance), end);

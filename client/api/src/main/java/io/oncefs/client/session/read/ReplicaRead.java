@@ -222,14 +222,18 @@ final class ReplicaRead {
     return current != null && source.health().isOvertaken(replicas.get(tried - 1).store());
   }
 
-  /** Sends a hedged request to the next replica, and marks the slow one for other readers. */
-  void hedge() {
+  /**
+   * Sends a hedged request to the next replica, and marks the slow one for other readers. Returns
+   * whether an untried replica is left.
+   */
+  boolean hedge() {
     CachedChunk cached = current;
     if (cached != null && !isDone() && tried < replicas.size()) {
       StoreId slow = replicas.get(tried - 1).store();
       source.health().failed(slow);
       sendToNext(cached, slow);
     }
+    return tried < replicas.size();
   }
 
   /** One request to one replica. */

@@ -104,6 +104,10 @@ class TiersTest {
       try (Appender writer = fs.appender("/logs/app").writer("ingest").open()) {
         for (int i = 1; i <= RECORDS; i++) {
           writer.append(i, record(i));
+          if (i == 11) {
+            // A full chunk grows until the leader has answered. The first 12 records must span two.
+            until(() -> exits(0, "chunk ls /logs/app").out().contains("SEALED"));
+          }
         }
       }
       goColdAfterAnOutage(fs);

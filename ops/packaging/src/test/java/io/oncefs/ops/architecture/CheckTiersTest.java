@@ -89,7 +89,7 @@ class CheckTiersTest {
             "if stage maven; then\n  stage upgrade || true\n  stage mutants || true\n")) {
       assertTrue(script.contains(each), each);
     }
-    assertFalse(read("pom.xml").contains("<excludes>\n              <exclude>**/"));
+    assertFalse(Pattern.compile("<exclude>[^<]*(Test|IT)\\b").matcher(read("pom.xml")).find());
   }
 
   @Test

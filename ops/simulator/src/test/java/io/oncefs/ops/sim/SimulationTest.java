@@ -48,7 +48,7 @@ class SimulationTest {
           new Seeds(Workload.FEED, 1, 20),
           new Seeds(Workload.BANK_MIRROR, 1, 5),
           new Seeds(Workload.EDITS_MIRROR, 1, 5),
-          new Seeds(Workload.SWARM, 4, 20));
+          new Seeds(Workload.SWARM, 8, 20));
 
   @Test
   void everyBuildRunsEveryWorkloadAndTheLongTestsRun400Seeds() {

@@ -108,7 +108,8 @@ class BulkMemoryTest {
 
   private void act(ProcessCluster cluster, int number) throws IOException {
     OnceFs fs = clients.get(number / 10 % CLIENTS);
-    ReplicaLocation server = shared.replicas().get(number / 10 % 3);
+    // On a busy machine, a slow replica may have been left out when the chunk was sealed.
+    ReplicaLocation server = shared.replicas().get(number / 10 % shared.replicas().size());
     String path = "/file-" + number;
     switch (number % 10) {
       case 0, 1, 2 -> {

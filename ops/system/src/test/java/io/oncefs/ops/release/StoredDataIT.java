@@ -86,15 +86,18 @@ class StoredDataIT {
   void aMetadataBackupIsRestored() throws Exception {
     installed.unpackFixture(FORMAT_1);
 
-    installed
-        .shell(
-            """
-            rm -r oncefs/local/master-*
-            oncefs metadata restore --yes --from backup/snapshot-* --dir oncefs/local/master-14640
-            add-chunkserver --existing
-            """)
-        .ok();
+    String printed =
+        installed
+            .shell(
+                """
+                rm -r oncefs/local/master-*
+                oncefs metadata restore --yes --from backup/snapshot-* --dir oncefs/local/master-14640 2>&1
+                add-chunkserver --existing
+                """)
+            .ok();
 
+    assertTrue(printed.contains("the restored state has feature level 1, at which"), printed);
+    assertTrue(printed.contains("oncefs feature-level raise --config "), printed);
     assertContents();
     assertEquals(3, installed.shell("oncefs stat /after-backup").exit());
   }

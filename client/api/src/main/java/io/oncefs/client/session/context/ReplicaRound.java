@@ -46,9 +46,7 @@ public final class ReplicaRound {
   }
 
   private static String problemWith(ChunkReply reply) {
-    return reply instanceof Refused refused
-        ? refused.message()
-        : "its copy is damaged or incomplete";
+    return reply instanceof Refused refused ? refused.message() : "its copy is behind or damaged";
   }
 
   private static CompletableFuture<ChunkReply> unavailable(String problem) {

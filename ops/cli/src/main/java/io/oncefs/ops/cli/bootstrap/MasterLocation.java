@@ -93,11 +93,11 @@ record MasterLocation(
     return String.valueOf(data.getFileName());
   }
 
-  /** Returns the deployment directory, which is the parent of the master's directory. */
   Credentials credentials() {
     return ConfigOptions.credentialsOf(configuration);
   }
 
+  /** Returns the deployment directory, which is the parent of the master's directory. */
   DeploymentHome home() {
     Path parent = data.getParent();
     return new DeploymentHome(parent == null ? data : parent);

@@ -57,10 +57,10 @@ public final class ConfigOptions {
             file == null ? defaultFile(System.getenv()) : file, all, System.getenv());
     settings.check(used, this::warn);
     if (used == Section.CLIENT || used == Section.SHARED) {
-      var unused = settings.credentials();
+      settings.checkCredentials();
     } else if (used == Section.ALL) {
       try {
-        var unused = settings.credentials();
+        settings.checkCredentials();
       } catch (CommandFailure unusable) {
         warn(String.valueOf(unusable.getMessage()));
       }
@@ -80,7 +80,7 @@ public final class ConfigOptions {
   public static Settings of(Path file, Section used) throws CommandFailure {
     Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
     settings.check(used, warning -> {});
-    var unused = settings.credentials();
+    settings.checkCredentials();
     return settings;
   }
 
@@ -98,7 +98,7 @@ public final class ConfigOptions {
       throws CommandFailure {
     Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
     settings.check(used, warning -> warnings.accept("warning: " + warning));
-    var unused = settings.credentials();
+    settings.checkCredentials();
   }
 
   private static @Nullable Path defaultFile(Map<String, String> environment) {

@@ -153,6 +153,11 @@ public final class Settings {
     }
   }
 
+  /** Fails if the certificates or the token cannot be used. */
+  void checkCredentials() throws CommandFailure {
+    var unused = credentials();
+  }
+
   private TlsSettings tls() throws CommandFailure {
     return read(() -> TlsSettings.of(config));
   }

@@ -12,7 +12,6 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.protocol.mirror.MirrorStatus;
-import io.oncefs.wire.security.Credentials;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -67,7 +66,5 @@ public interface MasterView extends NodeView {
   }
 
   /** Returns a client for other servers' admin ports that has this master's identity. */
-  default AdminClient adminClient() {
-    return new AdminClient(Credentials.PLAINTEXT);
-  }
+  AdminClient adminClient();
 }

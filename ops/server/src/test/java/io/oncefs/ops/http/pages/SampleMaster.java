@@ -13,6 +13,7 @@ import io.oncefs.master.log.Voter;
 import io.oncefs.master.log.VotersChanging;
 import io.oncefs.master.log.VotersRefused;
 import io.oncefs.master.model.LoggedDecision;
+import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.view.ChunksSummary;
 import io.oncefs.ops.http.view.MasterView;
 import io.oncefs.ops.http.view.RaftChecks;
@@ -22,6 +23,7 @@ import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.protocol.mirror.MirrorStatus;
+import io.oncefs.wire.security.Credentials;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -358,5 +360,10 @@ public final class SampleMaster implements MasterView {
   @Override
   public MasterReply.Tiers tiers() {
     return MasterReply.Tiers.NONE;
+  }
+
+  @Override
+  public AdminClient adminClient() {
+    return new AdminClient(Credentials.PLAINTEXT);
   }
 }

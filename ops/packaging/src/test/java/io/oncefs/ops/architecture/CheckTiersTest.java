@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,6 +25,8 @@ class CheckTiersTest {
   private static final Path ROOT = Path.of("../..");
   private static final Pattern EXCLUSION =
       Pattern.compile("@(Arch)?Tag\\([^)]*\\)|@(Disabled|Enabled|ArchIgnore)\\w*");
+  private static final Pattern TEST_PLUGIN =
+      Pattern.compile("(?s)maven-(surefire|failsafe)-plugin.*?</plugin>");
   private static final String LONG = "@Tag(\"long\")";
 
   private static String read(String path) throws IOException {
@@ -59,6 +63,7 @@ class CheckTiersTest {
     String source = source("ops/simulator", "SimulationTest");
     assertEquals(List.of(), exclusions(source.substring(0, source.indexOf("void theFirstSeeds"))));
     assertEquals(List.of(LONG), exclusions(source).stream().distinct().toList());
+    assertTrue(source.contains("@FieldSource(\"SEEDS\")\n  " + LONG + "\n  void moreSeedsPass("));
   }
 
   @ParameterizedTest
@@ -89,7 +94,77 @@ class CheckTiersTest {
             "if stage maven; then\n  stage upgrade || true\n  stage mutants || true\n")) {
       assertTrue(script.contains(each), each);
     }
-    assertFalse(Pattern.compile("<exclude>[^<]*(Test|IT)\\b").matcher(read("pom.xml")).find());
+  }
+
+  private static List<String> values(String pom, String element) {
+    return Pattern.compile("<" + element + "(?:/>|>([^<]*)<)")
+        .matcher(pom)
+        .results()
+        .map(each -> Objects.toString(each.group(1), ""))
+        .toList();
+  }
+
+  /** Returns the directories of a project and of its modules, in any profile. */
+  private static List<Path> modules(Path project) throws IOException {
+    List<Path> all = new ArrayList<>(List.of(project));
+    for (String each : values(Files.readString(project.resolve("pom.xml")), "module")) {
+      all.addAll(modules(project.resolve(each)));
+    }
+    return all;
+  }
+
+  @Test
+  void everyDirectoryWithTestsIsBuilt() throws IOException {
+    List<Path> built = modules(ROOT);
+    for (String parent : List.of("", "client", "ops", "ops/interop", "ops/bench/peers")) {
+      try (Stream<Path> directories = Files.list(ROOT.resolve(parent))) {
+        assertEquals(
+            List.of(),
+            directories
+                .filter(each -> Files.isDirectory(each.resolve("src/test/java")))
+                .filter(each -> !built.contains(each))
+                .toList());
+      }
+    }
+    String pom = read("pom.xml");
+    assertEquals(
+        List.of("ops/interop", "ops/bench/peers"),
+        values(pom.substring(pom.indexOf("<profiles>")), "module"));
+  }
+
+  @Test
+  void onlyTheTagsOfTheTiersLeaveTestsOut() throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (Path each : modules(ROOT)) {
+      all.append(Files.readString(each.resolve("pom.xml")));
+    }
+    String poms = all.toString();
+    assertEquals(List.of("long,full", "full", ""), values(poms, "excludedGroups"));
+    for (String each : List.of("groups", "test", "skipTests", "maven.test.skip")) {
+      assertEquals(List.of(), values(poms, each), each);
+    }
+    assertEquals(List.of("${release.skip}"), values(poms, "skipITs"));
+    // Only the profile "quick" skips the tests of the release.
+    assertEquals(List.of("false", "true"), values(poms, "release.skip"));
+    for (MatchResult each : TEST_PLUGIN.matcher(poms).results().toList()) {
+      assertFalse(
+          Pattern.compile("<(skip|excludes|includes)>").matcher(each.group()).find(), each.group());
+    }
+    assertTrue(read("ops/system/pom.xml").contains("<goal>integration-test</goal>"));
+  }
+
+  @Test
+  void theCampaignsHaveTheirStages() throws IOException {
+    String script = read(".ci/full");
+    for (String each :
+        List.of(
+            "stages=(model launcher upgrade containers tests interop s3 shipper peers"
+                + " \"${workloads[@]/#/seeds-}\")",
+            "do stages+=(\"mutants-$each\"); done",
+            "mvn -B verify -Pfull -Dgroups=full -Doncefs.test.tools=true;",
+            "--seeds 1000 ")) {
+      assertTrue(script.contains(each), each);
+    }
   }
 
   @Test
@@ -105,8 +180,9 @@ class CheckTiersTest {
   }
 
   @Test
-  void theWorkflowRunsEveryStageOfTheCampaignsNightly() throws IOException {
+  void theWorkflowRunsTheChecksOfACommitAndTheCampaignsNightly() throws IOException {
     String workflow = read(".github/workflows/ci.yml");
+    assertTrue(workflow.contains("pull_request:") && workflow.contains("else echo .ci/run; fi"));
     assertTrue(workflow.contains("cron:") && workflow.contains(".ci/full --list"));
   }
 }

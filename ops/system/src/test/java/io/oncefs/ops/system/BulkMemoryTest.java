@@ -13,6 +13,7 @@ import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.Loopback;
 import io.oncefs.ops.cluster.ServerEnvironment;
 import io.oncefs.ops.cluster.ServerProcess;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkRequest;
@@ -63,6 +64,11 @@ class BulkMemoryTest {
 
   private record Tracked(List<String> masters, List<String> chunkservers)
       implements ServerEnvironment {
+    @Override
+    public List<String> settings(String server) {
+      return TestCluster.SMALL_ARGUMENTS;
+    }
+
     @Override
     public String flags(String server) {
       return server.startsWith("chunkserver") ? FLAGS : "";

@@ -6,6 +6,8 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.bench.ExactlyOnceTrial;
 import io.oncefs.ops.bench.ExactlyOnceTrial.Round;
 import io.oncefs.ops.bench.ExactlyOnceTrial.Victim;
+import io.oncefs.ops.cluster.Loopback;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -28,7 +30,8 @@ class ProcessClusterTest {
   @Test
   @Timeout(300)
   void storesEveryRecordOnceAndInOrderWhicheverServerIsKilled() throws Exception {
-    try (ProcessCluster cluster = ProcessCluster.start(directory, 3, 3);
+    try (ProcessCluster cluster =
+            ProcessCluster.start(directory, Loopback.of(3, 3).with(TestCluster.SMALL_ARGUMENTS));
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       List<Round> rounds =
           new ExactlyOnceTrial(cluster, fs, new RealHost(new HaltOnFault()).clock())

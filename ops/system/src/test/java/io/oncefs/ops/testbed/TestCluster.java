@@ -33,6 +33,10 @@ public class TestCluster implements BeforeAllCallback, AfterAllCallback {
   /** A chunkserver writes a quarter of its reserve as ballast when it starts. */
   private static final Map<String, String> SMALL = Map.of("oncefs.chunkserver.reserve", "4MiB");
 
+  /** The same for a {@code ProcessCluster}. */
+  public static final List<String> SMALL_ARGUMENTS =
+      SMALL.entrySet().stream().map(each -> "-D" + each.getKey() + "=" + each.getValue()).toList();
+
   private final int masters;
   private final int chunkservers;
   private final Map<String, String> settings;

@@ -11,6 +11,8 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.common.ChunkId;
 import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.ops.cluster.Loopback;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ImageLocation;
@@ -94,7 +96,9 @@ class CodedLogTest {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void aCodedLogSurvivesTheLossOfTwoServers() throws Exception {
-    try (ProcessCluster started = ProcessCluster.start(directory, 1, CHUNKSERVERS);
+    try (ProcessCluster started =
+            ProcessCluster.start(
+                directory, Loopback.of(1, CHUNKSERVERS).with(TestCluster.SMALL_ARGUMENTS));
         OnceFs client = OnceFs.connect(started.masters())) {
       cluster = started;
       fs = client;

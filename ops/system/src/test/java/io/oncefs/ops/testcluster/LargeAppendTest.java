@@ -7,7 +7,9 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.JavaCommand;
+import io.oncefs.ops.cluster.Loopback;
 import io.oncefs.ops.cluster.ServerProcess;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
@@ -44,7 +46,9 @@ class LargeAppendTest {
 
   @Test
   void isAtomicAndARetryAddsNothing() throws Exception {
-    try (ProcessCluster started = ProcessCluster.start(directory.resolve("cluster"), 3, 3);
+    try (ProcessCluster started =
+            ProcessCluster.start(
+                directory.resolve("cluster"), Loopback.of(3, 3).with(TestCluster.SMALL_ARGUMENTS));
         OnceFs client = OnceFs.connect(started.masters())) {
       cluster = started;
       fs = client;

@@ -11,6 +11,7 @@ import io.oncefs.ops.cluster.Loopback;
 import io.oncefs.ops.cluster.ServerEnvironment;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.testbed.TestCluster;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.net.Socket;
@@ -41,6 +42,11 @@ class TooManyConnectionsTest {
 
   private record Limited(List<String> masters, List<String> chunkservers)
       implements ServerEnvironment {
+    @Override
+    public List<String> settings(String server) {
+      return TestCluster.SMALL_ARGUMENTS;
+    }
+
     @Override
     public List<String> command(String server, List<String> start) {
       String limited = "ulimit -n " + DESCRIPTORS + " && exec \"$@\"";

@@ -205,6 +205,8 @@ public final class LiveCluster implements AutoCloseable {
     environment.keySet().removeIf(name -> name.startsWith("ONCEFS_"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("ONCEFS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    // A chunkserver writes a quarter of its reserve as ballast when it starts.
+    environment.put("ONCEFS_CHUNKSERVER_RESERVE", "4MiB");
     environment.put("XDG_DATA_HOME", directory.resolve("xdg").toString());
     environment.put("XDG_CONFIG_HOME", directory.resolve("xdg").toString());
     if (Files.exists(directory.resolve("oncefs.conf"))) {

@@ -100,8 +100,9 @@ final class LocalMirror {
     if (mirror.oracle.target.entries.containsKey("/log")) {
       log.check(client.session(), ABOVE_COPY + "/copy/log");
     }
-    // This appends to the copies, so it comes last.
+    // This appends to the copies, so it follows the check of the log.
     mirror.check();
+    new FreedEmptyChunk(run, client.session()).check(OUTSIDE);
   }
 
   private void change(Function<RequestId, MasterRequest.Change> change) {

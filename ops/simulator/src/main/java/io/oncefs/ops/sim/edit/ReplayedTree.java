@@ -41,10 +41,13 @@ final class ReplayedTree {
           entries.computeIfPresent(
               event.path(), (path, entry) -> new Entry(entry.file(), entry.firstOffset(), true));
       case PERMISSIONS -> {
-        if (event.unlisted() && known != null) {
-          // What was known of the directory may have changed while it was hidden.
+        if (event.unlisted()) {
+          // What was known below the directory may have changed while it was hidden. Events may
+          // have named such entries before a listing has reached the directory itself.
           TreeModel.remove(entries, event.path());
-          entries.put(event.path(), known);
+          if (known != null) {
+            entries.put(event.path(), known);
+          }
         }
       }
       case TRUNCATE, CONCAT, COMMIT, PROPERTIES, OPEN -> {}

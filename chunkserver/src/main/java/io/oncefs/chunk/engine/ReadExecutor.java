@@ -164,9 +164,14 @@ final class ReadExecutor {
     }
   }
 
-  /** Lists a page of the store's replicas. */
+  /** Lists a page of the store's replicas, or of their digests. */
   void list(ListReplicas request, Consumer<ChunkReply> answer) {
-    onLoop(request.chunk(), answer, () -> ReplicaPage.of(store, request, effectSink));
+    if (request.digests()) {
+      EventLoop loop = loops.next();
+      loop.execute(new DigestScan(this, loop, effectSink, request, answer));
+    } else {
+      onLoop(request.chunk(), answer, () -> ReplicaPage.of(store, request, effectSink));
+    }
   }
 
   /** Reads some committed batches for a copy or a mirror. */

@@ -7,7 +7,10 @@ import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.tier.ImageId;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A chunkserver's reply. Any request may be answered with {@link Refused}. */
@@ -250,6 +253,21 @@ public sealed interface ChunkReply {
   record Replicas(List<ReplicaSummary> replicas, boolean complete) implements ChunkReply {
     public Replicas {
       replicas = List.copyOf(replicas);
+    }
+  }
+
+  /**
+   * Answers {@code ListReplicas} with {@link RangeDigests}.
+   *
+   * @param byRange the digests, without those of empty ranges
+   * @param unsealed the replicas that the digests do not cover
+   * @param endRange the first range after this page, or {@link RangeDigests#NO_END}
+   */
+  record Digests(SortedMap<Long, Long> byRange, List<ReplicaSummary> unsealed, long endRange)
+      implements ChunkReply {
+    public Digests {
+      byRange = Collections.unmodifiableSortedMap(new TreeMap<>(byRange));
+      unsealed = List.copyOf(unsealed);
     }
   }
 

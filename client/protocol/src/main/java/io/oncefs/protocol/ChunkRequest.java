@@ -440,9 +440,15 @@ public sealed interface ChunkRequest {
    *
    * @param chunk the id at which to start
    * @param max the page size, up to {@link io.oncefs.common.Limits#PAGE_MAX}
+   * @param digests whether to answer with {@link ChunkReply.Digests}, which start with the range of
+   *     {@code chunk}. Servers before version 0.3.0 ignore it.
    */
   @SentBy({MASTER, ADMIN})
-  record ListReplicas(ChunkId chunk, int max) implements ChunkRequest {
+  record ListReplicas(ChunkId chunk, int max, boolean digests) implements ChunkRequest {
+    public ListReplicas(ChunkId chunk, int max) {
+      this(chunk, max, false);
+    }
+
     @Override
     public Lane lane() {
       return Lane.CONTROL;

@@ -8,6 +8,7 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Reference;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.chunks.FileExtent;
+import io.oncefs.master.core.chunks.ReplicaDigests;
 import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.namespace.FileTree;
@@ -72,6 +73,7 @@ public final class Invariants {
     check.checkReferences();
     check.checkChunks();
     check.checkValidReplicaIndex();
+    check.broken.addAll(ReplicaDigests.broken(rows));
     check.checkOrders();
     check.checkImages();
     check.broken.addAll(new TransactionIndex(rows).broken());

@@ -6,6 +6,7 @@ import io.oncefs.master.core.chunks.ChunkPublisher;
 import io.oncefs.master.core.chunks.ChunkReservations;
 import io.oncefs.master.core.chunks.ChunkRows;
 import io.oncefs.master.core.chunks.ReplicaCommands;
+import io.oncefs.master.core.chunks.ReplicaDigests;
 import io.oncefs.master.core.chunks.Seals;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.feed.EventRecorder;
@@ -49,6 +50,7 @@ public final class MasterState {
   private final Requests requests;
   private final Namespace namespace;
   private final ChunkRows chunks;
+  private final ReplicaDigests digests;
   private final Tails tails;
   private final ReplicaCommands replicaCommands;
   private final ChunkImages images;
@@ -76,6 +78,7 @@ public final class MasterState {
     this.requests = new Requests(tables, counters, Limits.REQUESTS_MAX);
     this.namespace = new Namespace(tables, counters);
     this.chunks = new ChunkRows(tables, counters);
+    this.digests = new ReplicaDigests(tables, counters);
     this.tails = new Tails(tables, chunks, namespace, counters);
     this.replicaCommands = new ReplicaCommands(tables, chunks, counters);
     this.images = new ChunkImages(tables, chunks, replicaCommands);
@@ -281,7 +284,14 @@ public final class MasterState {
     @Override
     public Result raiseFeatureLevel(Command.RaiseFeatureLevel command) {
       counters.raiseTo(command.level());
+      // This completes the digests of a new or small cluster.
+      digests.extend(ReplicaDigests.STEP_ROWS);
       return new Result.Cleared(1);
+    }
+
+    @Override
+    public Result extendDigests(Command.ExtendDigests command) {
+      return digests.extend(command.rows());
     }
 
     @Override

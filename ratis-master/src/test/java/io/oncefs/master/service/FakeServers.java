@@ -9,6 +9,7 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.Fragment;
+import io.oncefs.protocol.RangeDigests;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.ChunkCalls;
@@ -38,6 +39,9 @@ public final class FakeServers implements ChunkCalls {
   private final Set<StoreId> stateCorrupt = new HashSet<>();
   private final Set<StoreId> busy = new HashSet<>();
   private long verifyNanos;
+
+  /** The stores that list their replicas as version 0.2.0 does. */
+  public final Set<StoreId> withoutDigests = new HashSet<>();
 
   /** Answers the tasks in tiers. */
   public Function<ChunkRequest.TierTask, ChunkReply> tierTasks = task -> new ChunkReply.Done();
@@ -173,14 +177,21 @@ public final class FakeServers implements ChunkCalls {
   }
 
   private ChunkReply list(StoreId store, ChunkRequest.ListReplicas list) {
+    boolean digests = list.digests() && !withoutDigests.contains(store);
+    long from = list.chunk().value();
     List<ChunkReply.ReplicaSummary> found = new ArrayList<>();
     held.getOrDefault(store, new TreeMap<>())
-        .tailMap(list.chunk())
+        .tailMap(new ChunkId(digests ? RangeDigests.firstIn(RangeDigests.rangeOf(from)) : from))
         .forEach(
             (chunk, lsn) ->
                 found.add(
                     new ChunkReply.ReplicaSummary(
                         chunk, state(chunk), at(lsn), true, fragments.get(chunk))));
+    if (digests && held.containsKey(store)) {
+      RangeDigests page = new RangeDigests(list.max());
+      var unused = found.stream().allMatch(page::add);
+      return page.page();
+    }
     return held.containsKey(store)
         ? new ChunkReply.Replicas(
             found.stream().limit(list.max()).toList(), found.size() <= list.max())

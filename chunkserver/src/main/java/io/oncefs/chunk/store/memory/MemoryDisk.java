@@ -91,6 +91,11 @@ public final class MemoryDisk {
             chunk, was.phase(), was.description(), at, Math.min(was.committed(), fromLsn)));
   }
 
+  /** Removes a replica without a trace, even while a store is open on this disk. */
+  public synchronized void lose(ChunkId chunk) {
+    Objects.requireNonNull(replicas.remove(chunk), () -> "no replica of " + chunk);
+  }
+
   /** Makes reads that include the byte at this offset of the chunk fail. */
   public synchronized void damage(ChunkId chunk, long offset) {
     existing(chunk).damage(offset);

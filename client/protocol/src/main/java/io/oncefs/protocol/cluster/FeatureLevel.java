@@ -24,7 +24,10 @@ public enum FeatureLevel {
   V7,
   /** Adds mirrors. The newest level of version 0.2.0. */
   V8,
-  /** Adds revisions, modes at creation, the confirmation of a restore, and fixes of mirrors. */
+  /**
+   * Adds revisions, modes at creation, the confirmation of a restore, fixes of mirrors, and the
+   * digests of replicas.
+   */
   V9;
 
   /** The newest level that this build supports. */

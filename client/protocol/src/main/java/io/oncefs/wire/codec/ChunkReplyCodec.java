@@ -24,8 +24,10 @@ import io.oncefs.protocol.ChunkReply.Vote;
 import io.oncefs.protocol.ChunkReply.WriterOpened;
 import io.oncefs.protocol.ChunkReply.WriterPage;
 import io.oncefs.protocol.Fragment;
+import io.oncefs.protocol.RangeDigests;
 import io.oncefs.wire.proto.ChunkAnswer;
 import io.oncefs.wire.proto.CommittedToReply;
+import io.oncefs.wire.proto.DigestsReply;
 import io.oncefs.wire.proto.DoneReply;
 import io.oncefs.wire.proto.FencedReply;
 import io.oncefs.wire.proto.FoundRecordsReply;
@@ -39,6 +41,7 @@ import io.oncefs.wire.proto.WriterOpenedReply;
 import io.oncefs.wire.proto.WriterPageReply;
 import io.oncefs.wire.proto.WritersReply;
 import java.util.List;
+import java.util.TreeMap;
 
 /** Converts chunkserver replies to and from Protobuf. The most frequent kinds are tested first. */
 public final class ChunkReplyCodec {
@@ -92,6 +95,8 @@ public final class ChunkReplyCodec {
       answer.setBatches(PrepareCodec.write(batches));
     } else if (reply instanceof Replicas replicas) {
       answer.setReplicas(write(replicas));
+    } else if (reply instanceof ChunkReply.Digests digests) {
+      answer.setDigests(write(digests));
     } else if (reply instanceof ChunkReply.Images images) {
       answer.setImages(TierCodec.write(images));
     } else if (reply instanceof ChunkReply.Texts texts) {
@@ -132,6 +137,7 @@ public final class ChunkReplyCodec {
               answer.getCommittedTo().getAppendedMillis());
       case BATCHES -> PrepareCodec.read(answer.getBatches());
       case REPLICAS -> read(answer.getReplicas());
+      case DIGESTS -> read(answer.getDigests());
       case INSPECTED -> read(answer.getInspected());
       case STRIPE -> new ChunkReply.Stripe(TierCodec.read(answer.getStripe()));
       case TEXTS -> TierCodec.read(answer.getTexts());
@@ -256,20 +262,47 @@ public final class ChunkReplyCodec {
 
   private static ReplicasReply write(Replicas replicas) {
     ReplicasReply.Builder message = ReplicasReply.newBuilder().setComplete(replicas.complete());
-    for (ReplicaSummary each : replicas.replicas()) {
-      ReplicaSummaryProto.Builder summary =
-          ReplicaSummaryProto.newBuilder()
-              .setChunk(each.chunk().value())
-              .setState(STATE.write(each.state()))
-              .setPrepared(ValueCodec.write(each.prepared()))
-              .setDescribed(each.described());
-      Fragment fragment = each.fragment();
-      message.addReplicas(
-          fragment == null
-              ? summary
-              : summary.setFragment(ValueCodec.write(fragment.describe(List.of()))));
-    }
+    replicas.replicas().forEach(each -> message.addReplicas(write(each)));
     return message.build();
+  }
+
+  private static ReplicaSummaryProto.Builder write(ReplicaSummary replica) {
+    ReplicaSummaryProto.Builder summary =
+        ReplicaSummaryProto.newBuilder()
+            .setChunk(replica.chunk().value())
+            .setState(STATE.write(replica.state()))
+            .setPrepared(ValueCodec.write(replica.prepared()))
+            .setDescribed(replica.described());
+    Fragment fragment = replica.fragment();
+    return fragment == null
+        ? summary
+        : summary.setFragment(ValueCodec.write(fragment.describe(List.of())));
+  }
+
+  private static DigestsReply write(ChunkReply.Digests digests) {
+    DigestsReply.Builder message =
+        DigestsReply.newBuilder().putAllByRange(digests.byRange()).setEndRange(digests.endRange());
+    digests.unsealed().forEach(each -> message.addUnsealed(write(each)));
+    return message.build();
+  }
+
+  private static ChunkReply.Digests read(DigestsReply digests) {
+    long endRange =
+        FieldChecks.within(1, RangeDigests.NO_END, "digests.end_range", digests.getEndRange());
+    FieldChecks.within(0, Limits.PAGE_MAX, "number of digests", digests.getByRangeCount());
+    digests
+        .getByRangeMap()
+        .keySet()
+        .forEach(range -> FieldChecks.within(0, endRange, "range of a digest", range));
+    return new ChunkReply.Digests(
+        new TreeMap<>(digests.getByRangeMap()),
+        FieldChecks.list(
+            0,
+            Limits.PAGE_MAX,
+            "unsealed replicas",
+            digests.getUnsealedList(),
+            ChunkReplyCodec::read),
+        endRange);
   }
 
   private static Replicas read(ReplicasReply replicas) {

@@ -121,7 +121,10 @@ public final class ChunkRequestCodec {
               .setSealedAt(ValueCodec.write(verify.sealedAt())));
     } else if (request instanceof ListReplicas list) {
       call.setListReplicas(
-          ListReplicasRequest.newBuilder().setChunk(list.chunk().value()).setMax(list.max()));
+          ListReplicasRequest.newBuilder()
+              .setChunk(list.chunk().value())
+              .setMax(list.max())
+              .setDigests(list.digests()));
     } else if (request instanceof ChunkRequest.ListTierCredentials) {
       call.setListTierCredentials(true);
     } else if (request instanceof ChunkRequest.TierTask task) {
@@ -197,7 +200,8 @@ public final class ChunkRequestCodec {
           new ListReplicas(
               new ChunkId(call.getListReplicas().getChunk()),
               FieldChecks.within(
-                  1, Limits.PAGE_MAX, "list_replicas.max", call.getListReplicas().getMax()));
+                  1, Limits.PAGE_MAX, "list_replicas.max", call.getListReplicas().getMax()),
+              call.getListReplicas().getDigests());
       case INSPECT -> new Inspect(new ChunkId(call.getInspect().getChunk()));
       case STORE_FRAGMENT -> TierCodec.read(call.getStoreFragment());
       case REPLAY ->

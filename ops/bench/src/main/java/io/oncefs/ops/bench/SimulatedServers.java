@@ -1,5 +1,6 @@
 package io.oncefs.ops.bench;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.StoreId;
 import io.oncefs.ops.bench.measure.Latencies;
@@ -13,6 +14,7 @@ import io.oncefs.protocol.ChunkReply.ReplicaSummary;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RangeDigests;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
@@ -152,7 +154,7 @@ public final class SimulatedServers implements AutoCloseable {
   private void answer(
       CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
     if (request instanceof ChunkRequest.ListReplicas list) {
-      answer.accept(page(target, list));
+      answer.accept(list.digests() ? digests(target, list) : page(target, list));
     } else {
       answer.accept(
           new Refused(Refused.Code.UNAVAILABLE, 0, "a simulated server only lists replicas"));
@@ -164,12 +166,7 @@ public final class SimulatedServers implements AutoCloseable {
     List<ReplicaSummary> page = new ArrayList<>();
     long file = population.nextOn(serverIndex, list.chunk().value() - 1);
     while (file < population.files() && page.size() < list.max()) {
-      page.add(
-          new ReplicaSummary(
-              Population.chunk(file),
-              ReplicaState.SEALED,
-              content.sealedAt(Population.chunk(file)),
-              true));
+      page.add(replicaOf(file));
       file = population.nextOn(serverIndex, file + 1);
     }
     boolean complete = file >= population.files();
@@ -177,6 +174,25 @@ public final class SimulatedServers implements AutoCloseable {
       surveyed.add(store);
     }
     return new ChunkReply.Replicas(page, complete);
+  }
+
+  private ChunkReply digests(StoreId store, ChunkRequest.ListReplicas list) {
+    int serverIndex = population.serverIndexOf(store);
+    RangeDigests digests = new RangeDigests(list.max());
+    long first = RangeDigests.firstIn(RangeDigests.rangeOf(list.chunk().value()));
+    long file = population.nextOn(serverIndex, first - 1);
+    while (file < population.files() && digests.add(replicaOf(file))) {
+      file = population.nextOn(serverIndex, file + 1);
+    }
+    if (file >= population.files()) {
+      surveyed.add(store);
+    }
+    return digests.page();
+  }
+
+  private ReplicaSummary replicaOf(long file) {
+    ChunkId chunk = Population.chunk(file);
+    return new ReplicaSummary(chunk, ReplicaState.SEALED, content.sealedAt(chunk), true);
   }
 
   @Override

@@ -1,17 +1,24 @@
 package io.oncefs.ops.sim;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.ops.history.Anomaly;
 import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -57,6 +64,7 @@ final class FinalCheck {
         awaitQuiescence();
         applications.check(client);
       }
+      loseReplica();
       applications.deleteAll(client);
     }
     awaitQuiescence();
@@ -77,6 +85,42 @@ final class FinalCheck {
       }
       ReplicaComparison.check(cluster.servers, chunks(each), content).forEach(run::anomaly);
     }
+  }
+
+  /** Lets one replica vanish, and waits until it is replaced. Only the census can notice that. */
+  private void loseReplica() {
+    List<ChunkRow> candidates =
+        cluster
+            .read(
+                rows ->
+                    Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE))
+            .stream()
+            .filter(each -> holders(each).size() > 1)
+            .toList();
+    if (candidates.isEmpty()) {
+      return;
+    }
+    ChunkRow row = candidates.get(cluster.scheduler.random().nextInt(candidates.size()));
+    SimServer victim = holders(row).get(cluster.scheduler.random().nextInt(holders(row).size()));
+    victim.lose(row.id());
+    run.stepWhile(
+        () -> !victim.isSealed(row.id()) && isValidOn(victim, row.id()),
+        Simulation.WAIT_NANOS_MAX,
+        "the census to notice that " + row.id() + " has vanished from " + victim);
+    awaitQuiescence();
+  }
+
+  private List<SimServer> holders(ChunkRow row) {
+    return cluster.servers.stream()
+        .filter(each -> row.isValid(each.id()) && each.isSealed(row.id()))
+        .toList();
+  }
+
+  private boolean isValidOn(SimServer server, ChunkId chunk) {
+    return cluster
+        .read(rows -> Optional.ofNullable(new ChunkIndex(rows).row(chunk)))
+        .filter(row -> row.isValid(server.id()))
+        .isPresent();
   }
 
   private void checkTailedPiece(SimTailer.Piece piece, Simulation.Target target, byte[] content) {

@@ -14,18 +14,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes chunk rows, and keeps the index of valid replicas by store in step with them. All writes
- * of chunk rows go through this class. The index makes the cost of work on one chunkserver
- * proportional to that chunkserver's replicas.
+ * Writes chunk rows, and keeps the index and the digests of valid replicas by store in step with
+ * them. All writes of chunk rows go through this class. The index makes the cost of work on one
+ * chunkserver proportional to that chunkserver's replicas.
  */
 public final class ChunkRows {
   private final Table<ChunkId, ChunkRow> chunks;
   private final Table<ReplicaKey, Present> valid;
+  private final ReplicaDigests digests;
   private final Counters counters;
 
   public ChunkRows(TableSource tables, Counters counters) {
     this.chunks = tables.table(ChunkTables.CHUNKS);
     this.valid = tables.table(ChunkTables.VALID);
+    this.digests = new ReplicaDigests(tables, counters);
     this.counters = counters;
   }
 
@@ -47,6 +49,7 @@ public final class ChunkRows {
     List<StoreId> before = validStores(previous);
     List<StoreId> after = validStores(row);
     chunks.put(row.id(), row);
+    digests.update(row.id(), previous == null ? null : previous.decision(), row.decision());
     for (StoreId each : before) {
       if (!after.contains(each)) {
         valid.delete(replicaKey(each, row));
@@ -66,6 +69,7 @@ public final class ChunkRows {
 
   void delete(ChunkRow row) {
     chunks.delete(row.id());
+    digests.update(row.id(), row.decision(), null);
     validStores(row).forEach(each -> valid.delete(replicaKey(each, row)));
   }
 

@@ -88,6 +88,8 @@ public final class Counters {
      * Positive if the index of valid replicas by store exists. It also stores the feature level.
      */
     VALID_KNOWN("valid-known", 0),
+    /** The digests of replicas cover the chunks below this id. */
+    DIGESTED_TO("digested-to", 0),
     /**
      * Incremented when a sealed chunk changes, or a chunk is sealed with too few valid replicas.
      */

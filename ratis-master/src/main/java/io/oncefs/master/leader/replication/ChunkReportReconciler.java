@@ -8,6 +8,7 @@ import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.core.chunks.ReplicaDigests;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
@@ -45,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * Compares each chunkserver's replica list with the tables (the census). The list is fetched page
  * by page, after each start of the chunkserver and periodically after that. Unknown replicas are
  * ordered deleted. Replicas that are missing or differ from the tables become suspects.
+ *
+ * <p>Both sides first compare {@link RangeDigests}, and only the ranges that differ are listed.
+ * Everything is listed if the chunkserver or the feature level is too old for that.
  *
  * <p>Confirmations report the changes between two comparisons, so a change never requires a full
  * list.
@@ -84,6 +88,7 @@ public final class ChunkReportReconciler {
   private final Map<StoreId, Listing> listings = new HashMap<>();
 
   private final LostTailFencer lostTails;
+  private final DigestBackfill backfill;
   private final PostRestoreReplicas restoredReplicas = new PostRestoreReplicas();
   private long lastSequence;
 
@@ -113,6 +118,7 @@ public final class ChunkReportReconciler {
     this.reportSuspect = reportSuspect;
     this.restoredFragments = restoredFragments;
     this.lostTails = new LostTailFencer(calls, loop);
+    this.backfill = new DigestBackfill(proposer, views);
   }
 
   /** Holds the findings of one step: replicas to delete, replicas to adopt, and tails to fence. */
@@ -122,7 +128,7 @@ public final class ChunkReportReconciler {
   /** Tracks the listing of one chunkserver in one generation. */
   private static final class Listing {
     private final Generation generation;
-    private long from = 1;
+    private final CensusCursor cursor = new CensusCursor();
 
     /** The sequence number of this listing's latest start or resumption. */
     private long sequence;
@@ -165,6 +171,7 @@ public final class ChunkReportReconciler {
 
   /** Starts the listings that are due. Call it every few hundred milliseconds. */
   public void tick() {
+    backfill.tick();
     long now = clock.nanos();
     long inFlight = listings.values().stream().filter(each -> each.inFlight).count();
     for (ServerRow server : views.read(this::longestWaitingFirst)) {
@@ -265,9 +272,10 @@ public final class ChunkReportReconciler {
 
   private void fetchPage(ServerRow server, Listing listing) {
     listing.inFlight = true;
+    boolean digests = !listing.cursor.mustList() && views.read(ReplicaDigests::areComplete);
     calls.call(
         new Destination(server.store(), server.address()),
-        new ListReplicas(new ChunkId(listing.from), REPLICAS_PER_STEP),
+        new ListReplicas(new ChunkId(listing.cursor.from()), REPLICAS_PER_STEP, digests),
         TIMEOUT_NANOS,
         CallListener.of(
             reply -> loop.execute(() -> onPage(server, listing, reply)),
@@ -284,7 +292,7 @@ public final class ChunkReportReconciler {
     if (!isCurrent(store, listing)) {
       return;
     }
-    if (!(reply instanceof ChunkReply.Replicas page)) {
+    if (!(reply instanceof ChunkReply.Replicas || reply instanceof ChunkReply.Digests)) {
       if (reply instanceof ChunkReply.Refused refused && refused.code() == Code.CORRUPT) {
         // An immediate retry would fail in the same way.
         listing.end(clock.nanos());
@@ -292,7 +300,12 @@ public final class ChunkReportReconciler {
       return;
     }
     long startNanos = clock.nanos();
-    Findings found = views.read(rows -> compare(rows, store, listing, page));
+    Findings found =
+        views.read(
+            rows ->
+                reply instanceof ChunkReply.Replicas page
+                    ? compare(rows, store, listing, page)
+                    : compare(rows, store, listing, (ChunkReply.Digests) reply));
     found.lostTails().forEach(each -> lostTails.fence(server, each, () -> requestNewReport(store)));
     if (!found.orphans().isEmpty()) {
       proposer.propose(new Command.DropOrphans(store, found.orphans()), answer -> {});
@@ -332,7 +345,10 @@ public final class ChunkReportReconciler {
     ChunkIndex index = new ChunkIndex(rows);
     List<ChunkId> expected =
         index.validOn(
-            store, new ChunkId(listing.from), new ChunkId(end), /* max= */ REPLICAS_PER_STEP + 1);
+            store,
+            new ChunkId(listing.cursor.from()),
+            new ChunkId(end),
+            /* max= */ REPLICAS_PER_STEP + 1);
     long until =
         expected.size() > REPLICAS_PER_STEP ? expected.get(REPLICAS_PER_STEP).value() : end;
     Map<ChunkId, ReplicaSummary> reported = new HashMap<>();
@@ -343,14 +359,46 @@ public final class ChunkReportReconciler {
         reportSuspect.accept(store, each);
       }
     }
+    List<ReplicaSummary> unexpected =
+        all.stream().filter(each -> reported.containsKey(each.chunk())).toList();
+    Findings found = examine(rows, store, listing, unexpected, until);
+    listing.cursor.advanceTo(until);
+    if (listing.cursor.isAtEnd() || (until >= nextChunkId && page.complete())) {
+      finish(listing);
+    }
+    return found;
+  }
+
+  /** Skips the ranges that agree, after examining their unsealed replicas. */
+  private Findings compare(
+      RowSource rows, StoreId store, Listing listing, ChunkReply.Digests page) {
+    CensusCursor cursor = listing.cursor;
+    cursor.compare(rows, store, page);
+    List<ReplicaSummary> unsealed =
+        page.unsealed().stream().filter(each -> cursor.agreesAt(each.chunk())).toList();
+    Findings found =
+        examine(rows, store, listing, unsealed, Counters.read(rows, Counter.NEXT_CHUNK));
+    if (cursor.isAtEnd()) {
+      finish(listing);
+    }
+    return found;
+  }
+
+  private void finish(Listing listing) {
+    listing.listed = true;
+    listing.reconciled = !listing.unsettled;
+    listing.end(clock.nanos());
+  }
+
+  /** Decides what to do about replicas that the tables do not list as valid, up to a chunk id. */
+  private Findings examine(
+      RowSource rows, StoreId store, Listing listing, List<ReplicaSummary> all, long until) {
+    ChunkIndex index = new ChunkIndex(rows);
     List<ChunkId> orphans = new ArrayList<>();
     List<CopyPlan> adoptable = new ArrayList<>();
     for (ReplicaSummary each : all) {
       restoredReplicas.record(index, new Replica(store, listing.generation), each);
-      if (reported.containsKey(each.chunk())
-          && each.chunk().value() < until
-          && each.described()
-          && isOrphan(rows, index, store, each)) {
+      if (each.chunk().value() < until && each.described() && isOrphan(rows, index, store, each)) {
         Fragment fragment = index.row(each.chunk()) == null ? each.fragment() : null;
         ChunkRow coded = fragment == null ? null : index.row(fragment.image().chunk());
         if (fragment != null
@@ -367,12 +415,6 @@ public final class ChunkReportReconciler {
           orphans.add(each.chunk());
         }
       }
-    }
-    listing.from = Math.max(listing.from, until);
-    if (listing.from >= nextChunkId && page.complete()) {
-      listing.listed = true;
-      listing.reconciled = !listing.unsettled;
-      listing.end(clock.nanos());
     }
     List<ChunkId> lost =
         all.stream()

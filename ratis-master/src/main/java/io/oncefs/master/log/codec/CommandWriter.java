@@ -205,4 +205,9 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   public Entries.Entry.Builder expireEvents(Command.ExpireEvents from) {
     return entry.setExpireEvents(from.rows());
   }
+
+  @Override
+  public Entries.Entry.Builder extendDigests(Command.ExtendDigests from) {
+    return entry.setExtendDigests(from.rows());
+  }
 }

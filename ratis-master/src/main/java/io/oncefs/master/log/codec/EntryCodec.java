@@ -89,6 +89,7 @@ public final class EntryCodec {
       case COMMIT_ROUND -> RoundCodec.read(entry.getCommitRound());
       case RESERVE_CHUNKS -> new Command.ReserveChunks(entry.getReserveChunks());
       case PUBLISH_FILE -> ChangeEntries.read(entry.getPublishFile());
+      case EXTEND_DIGESTS -> new Command.ExtendDigests(entry.getExtendDigests());
       case EXPIRE_EVENTS -> new Command.ExpireEvents(entry.getExpireEvents());
       case CHANGE_IMAGES -> TierCodecs.read(entry.getChangeImages());
       case COMMAND_NOT_SET ->

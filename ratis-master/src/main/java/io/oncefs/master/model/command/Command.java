@@ -379,6 +379,14 @@ public sealed interface Command {
     }
   }
 
+  /** Adds at most this many chunks to the digests of replicas. It needs feature level 9. */
+  record ExtendDigests(int rows) implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.extendDigests(this);
+    }
+  }
+
   /** Visits a command, with one method for each kind. */
   interface Cases<R> {
     R change(Change command);
@@ -430,5 +438,7 @@ public sealed interface Command {
     R changeImages(ChangeImages command);
 
     R expireEvents(ExpireEvents command);
+
+    R extendDigests(ExtendDigests command);
   }
 }

@@ -69,6 +69,7 @@ class EntryCodecTest {
         new Command.Change(new MasterRequest.Expunge(REQUEST, List.of(1L, Long.MAX_VALUE))),
         new Command.AssignDuty(STORE, AdminState.MAINTENANCE, 60_000),
         new Command.SwitchBalancing(true),
+        new Command.ExtendDigests(1_000),
         new Command.RaiseFeatureLevel(FeatureLevel.V4),
         new Command.ChangeImages(
             Arrays.stream(ImageStep.Kind.values())

@@ -8,6 +8,7 @@ import io.oncefs.master.core.MasterState;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.core.chunks.ReplicaDigests;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
 import io.oncefs.master.core.rows.Counters;
@@ -26,6 +27,7 @@ import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -46,6 +48,7 @@ public final class PreparedTables {
   private final Table<ChunkId, ChunkRow> chunks;
   private final Table<ExtentKey, ChunkSpan> places;
   private final Table<ReplicaKey, Present> valid;
+  private final ReplicaDigests digests;
   private long index;
 
   /** Creates a loader for empty tables. */
@@ -58,6 +61,7 @@ public final class PreparedTables {
     this.chunks = tables.table(ChunkTables.CHUNKS);
     this.places = tables.table(ChunkTables.EXTENTS);
     this.valid = tables.table(ChunkTables.VALID);
+    this.digests = new ReplicaDigests(tables::table, new Counters(tables::table));
   }
 
   /**
@@ -83,6 +87,10 @@ public final class PreparedTables {
 
   private void registerServers() {
     MasterState state = new MasterState(tables);
+    state.apply(
+        new LogEntry(
+            new Stamp(Population.CREATED_MILLIS, 0),
+            new Command.RaiseFeatureLevel(FeatureLevel.LATEST)));
     for (int serverIndex = 0; serverIndex < population.servers().size(); serverIndex++) {
       String address = population.servers().get(serverIndex);
       state.apply(
@@ -149,6 +157,7 @@ public final class PreparedTables {
               .sealed(population.chunkBytes(), Population.CREATED_MILLIS),
           parent);
       chunks.put(chunk.id(), chunk);
+      digests.update(chunk.id(), null, chunk.decision());
       for (Replica each : chunk.replicas()) {
         valid.put(new ReplicaKey(each.store(), chunk.id().value()), Present.HERE);
       }

@@ -1,6 +1,7 @@
 package io.oncefs.ops.bench.prepared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Id128;
@@ -8,6 +9,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.Counts;
 import io.oncefs.master.core.MasterState;
 import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.chunks.ReplicaDigests;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.Stamp;
@@ -46,6 +48,10 @@ class PreparedTablesTest {
     assertEquals(rows(fromCommands, ChunkTables.VALID), rows(written, ChunkTables.VALID));
     assertEquals(rows(fromCommands, ChunkTables.EXTENTS), rows(written, ChunkTables.EXTENTS));
     assertEquals(counts(fromCommands), counts(written));
+    try (ReadView view = written.view()) {
+      assertTrue(ReplicaDigests.areComplete(view::rows));
+      assertEquals(List.of(), ReplicaDigests.broken(view::rows));
+    }
   }
 
   @Test

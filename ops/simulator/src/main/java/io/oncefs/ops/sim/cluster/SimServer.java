@@ -148,6 +148,11 @@ public final class SimServer extends SimNode {
     withLostBatches.add(chunk);
   }
 
+  /** Removes a replica without the server noticing. */
+  public void lose(ChunkId chunk) {
+    disk.lose(chunk);
+  }
+
   /** Corrupts one byte of a replica. */
   public void damage(ChunkId chunk, long offset) {
     disk.damage(chunk, offset);

@@ -9,7 +9,8 @@ public interface Rows<K, V> {
 
   /**
    * Returns the result of {@link #get} for each key, in order. It is cheaper than separate calls,
-   * especially for neighbouring keys.
+   * especially for neighbouring keys. An entry that is being applied keeps the rows, so that it can
+   * read them again cheaply.
    */
   List<@Nullable V> getAll(List<K> keys);
 

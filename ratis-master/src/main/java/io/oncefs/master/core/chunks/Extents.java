@@ -104,18 +104,32 @@ public final class Extents {
       }
     }
     for (FileRow source : sources) {
-      long first = source.edits().firstOffset();
-      for (FileExtent each : index.extents(source.id(), first, Integer.MAX_VALUE)) {
-        long skipped = Math.max(0, first - each.start());
-        next =
-            borrow(
-                next,
-                each.chunk().id(),
-                each.span().offset() + skipped,
-                each.end() - each.start() - skipped);
-      }
+      next = borrow(next, source, readable(source));
     }
     return store(next);
+  }
+
+  /** Returns the extents from the first readable offset on. */
+  public List<FileExtent> readable(FileRow file) {
+    long first = file.edits().firstOffset();
+    return first == 0
+        ? index.firstExtents(file.id(), Integer.MAX_VALUE)
+        : index.extents(file.id(), first, Integer.MAX_VALUE);
+  }
+
+  /** Adds those bytes of a source's extents that are sealed and not trimmed. */
+  private FileRow borrow(FileRow target, FileRow source, List<FileExtent> extents) {
+    FileRow next = target;
+    for (FileExtent each : extents) {
+      long skipped = Math.max(0, source.edits().firstOffset() - each.start());
+      next =
+          borrow(
+              next,
+              each.chunk().id(),
+              each.span().offset() + skipped,
+              each.end() - each.start() - skipped);
+    }
+    return next;
   }
 
   /**
@@ -123,12 +137,20 @@ public final class Extents {
    * copy gets it when it is sealed; no other copy may be waiting for it.
    */
   public FileRow copy(FileRow source, FileRow copy) {
+    return copy(source, copy, readable(source));
+  }
+
+  /**
+   * Like {@link #copy(FileRow, FileRow)}, for a source whose extents were read in the same entry.
+   */
+  public FileRow copy(FileRow source, FileRow copy, List<FileExtent> extents) {
     ChunkId tail = source.tail();
     if (tail != null) {
       awaited.put(tail, copy.id());
     }
     long first = source.edits().firstOffset();
-    return append(copy.withExtents(first, 0).with(copy.edits().trimmedTo(first)), List.of(source));
+    return store(
+        borrow(copy.withExtents(first, 0).with(copy.edits().trimmedTo(first)), source, extents));
   }
 
   /**

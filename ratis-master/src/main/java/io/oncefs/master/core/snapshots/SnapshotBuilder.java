@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.Extents;
+import io.oncefs.master.core.chunks.FileExtent;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
@@ -21,8 +22,11 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Saved;
 import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.protocol.security.Permission;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a snapshot by copying a directory tree in bounded steps, while other changes go on.
@@ -35,6 +39,11 @@ import java.util.Objects;
  * has every append that was acknowledged before the snapshot began, and may have later ones.
  */
 public final class SnapshotBuilder {
+  /**
+   * A step reads this many entries at a time, because their extents decide how many it can copy.
+   */
+  private static final int ROWS_PER_READ = 128;
+
   private final Table<FileId, DirectoryCopy> pending;
   private final Table<FileId, Present> changed;
   private final Table<ChunkId, FileId> awaited;
@@ -80,7 +89,7 @@ public final class SnapshotBuilder {
     for (int i = lineage.size() - 1; i > 0; i--) {
       DirectoryCopy directory = pending.get(lineage.get(i).id());
       if (directory != null) {
-        copyIfDue(root, lineage.get(i - 1), directory.copy());
+        copyIfDue(root, lineage.get(i - 1), directory.copy(), null);
       }
     }
   }
@@ -131,13 +140,26 @@ public final class SnapshotBuilder {
   private int copyEntries(FileId root, FileId directory, int rows) {
     DirectoryCopy state = Objects.requireNonNull(pending.get(directory));
     long done = 0;
-    for (FileRow entry : namespace.tree().children(directory, state.copiedThrough(), rows)) {
-      copyIfDue(root, entry, state.copy());
-      done += 1 + entry.chunks();
-      if (done >= rows) {
-        pending.put(directory, new DirectoryCopy(state.copy(), entry.name()));
-        return rows;
+    List<FileRow> page = new ArrayList<>();
+    List<FileId> ids = namespace.tree().childIds(directory, state.copiedThrough(), rows);
+    for (int i = 0; i < ids.size() && done < rows; i += ROWS_PER_READ) {
+      for (FileRow entry :
+          namespace.tree().allExisting(ids.subList(i, Math.min(ids.size(), i + ROWS_PER_READ)))) {
+        if (done < rows) {
+          page.add(entry);
+          done += 1 + entry.chunks();
+        }
       }
+    }
+    Map<FileId, List<FileExtent>> prefetched =
+        CopyPrefetch.read(
+            namespace.tables()::table, page, state.copy(), counters.get(Counter.NEXT_FILE));
+    for (FileRow entry : page) {
+      copyIfDue(root, entry, state.copy(), prefetched.getOrDefault(entry.id(), List.of()));
+    }
+    if (done >= rows) {
+      pending.put(directory, new DirectoryCopy(state.copy(), page.get(page.size() - 1).name()));
+      return rows;
     }
     pending.delete(directory);
     return (int) done + 1;
@@ -146,17 +168,24 @@ public final class SnapshotBuilder {
   /**
    * File ids ascend, so everything that was created after the snapshot began has a higher id than
    * its root.
+   *
+   * @param known the entry's extents; null if they are not read yet
    */
-  private void copyIfDue(FileId root, FileRow entry, FileId into) {
+  private void copyIfDue(
+      FileId root, FileRow entry, FileId into, @Nullable List<FileExtent> known) {
     if (entry.id().value() < root.value()
         && !entry.isInSnapshot()
         && changed.get(entry.id()) == null
         && !namespace.tree().hasChild(into, entry.name())) {
       FileRow directory = namespace.tree().existing(into);
-      copy(entry, directory, entry.name(), directory.modifiedMillis());
+      FileRow copy = copy(entry, directory, entry.name(), directory.modifiedMillis());
+      if (!entry.directory()) {
+        extents.copy(entry, copy, known != null ? known : extents.readable(entry));
+      }
     }
   }
 
+  /** Copies a row and its properties, but no extents. */
   private FileRow copy(FileRow source, FileRow parent, String name, long parentModifiedMillis) {
     FileRow copy =
         FileRow.empty(
@@ -170,7 +199,9 @@ public final class SnapshotBuilder {
             .withSubtreeBound(source.below())
             .with(FileEdits.NONE.with(Access.SNAPSHOT));
     namespace.link(copy, parent, parentModifiedMillis);
-    namespace.setAttributes(copy.id(), namespace.properties().attributes(source.id()));
+    if (!namespace.properties().attributes(source.id()).isEmpty()) {
+      namespace.setAttributes(copy.id(), namespace.properties().attributes(source.id()));
+    }
     Permission permission = namespace.tables().table(NamespaceTables.PERMISSIONS).get(source.id());
     if (permission != null) {
       namespace.set(NamespaceTables.PERMISSIONS, copy.id(), permission);
@@ -183,8 +214,7 @@ public final class SnapshotBuilder {
     }
     if (source.directory()) {
       pending.put(source.id(), new DirectoryCopy(copy.id(), ""));
-      return copy;
     }
-    return extents.copy(source, copy);
+    return copy;
   }
 }

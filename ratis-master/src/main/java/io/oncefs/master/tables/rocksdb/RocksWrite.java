@@ -4,6 +4,9 @@ import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.ByteCursor;
 import io.oncefs.master.tables.ByteWrite;
 import io.oncefs.master.tables.TableStoreException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -12,6 +15,9 @@ import org.rocksdb.WriteBatchWithIndex;
 /** Collects writes in an indexed batch, which reads can see, and commits them atomically. */
 final class RocksWrite implements ByteWrite {
   private static final boolean OVERWRITE_KEYS = true;
+
+  /** Fewer rows are not worth a cursor. */
+  private static final int SWEEP_KEYS_MIN = 8;
 
   private final RocksDatabase database;
   private final AppliedPosition from;
@@ -27,6 +33,19 @@ final class RocksWrite implements ByteWrite {
   @Override
   public byte @Nullable [] get(byte[] key) {
     return database.get(batch, key);
+  }
+
+  @Override
+  public List<byte @Nullable []> getAll(List<byte[]> keys) {
+    if (keys.size() < SWEEP_KEYS_MIN) {
+      return ByteWrite.super.getAll(keys);
+    }
+    byte[] last = Collections.max(keys, Arrays::compareUnsigned);
+    try (ByteCursor cursor =
+        cursor(
+            Collections.min(keys, Arrays::compareUnsigned), Arrays.copyOf(last, last.length + 1))) {
+      return Sweep.over(cursor, keys);
+    }
   }
 
   @Override

@@ -79,8 +79,9 @@ public final class Proposer {
     long startNanos = clock.nanos();
     Stamp stamp = new Stamp(clock.wallMillis(), current.clusterTimeMillis(startNanos));
     byte[] entry = EntryCodec.encode(new LogEntry(stamp, command));
+    int callers = command instanceof Command.CommitRound round ? round.members().size() : 1;
     var unused =
-        log.submit(entry, priorityOf(command))
+        log.submit(entry, priorityOf(command), callers)
             .whenComplete(
                 (outcome, failure) ->
                     loop.execute(

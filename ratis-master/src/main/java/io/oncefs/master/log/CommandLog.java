@@ -35,9 +35,11 @@ public interface CommandLog extends AutoCloseable {
 
   /**
    * Like {@link #submit(byte[])}, whose priority is {@code SERVER}. A log without a queue ignores
-   * it.
+   * the other arguments.
+   *
+   * @param callers how many clients wait for the result, and are expected to submit again
    */
-  default CompletableFuture<byte[]> submit(byte[] command, Priority priority) {
+  default CompletableFuture<byte[]> submit(byte[] command, Priority priority, int callers) {
     return submit(command);
   }
 

@@ -294,11 +294,11 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
 
   @Override
   public CompletableFuture<byte[]> submit(byte[] command) {
-    return submit(command, Priority.SERVER);
+    return submit(command, Priority.SERVER, 1);
   }
 
   @Override
-  public CompletableFuture<byte[]> submit(byte[] command, Priority priority) {
+  public CompletableFuture<byte[]> submit(byte[] command, Priority priority, int callers) {
     int limit = config.sizes().commandBytesMax();
     if (command.length > limit) {
       return CompletableFuture.failedFuture(new CommandTooLarge(command.length, limit));
@@ -316,7 +316,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     if (!diskSpace.hasReserve()) {
       return CompletableFuture.failedFuture(new LogUnavailable(diskSpace.problem(), null));
     }
-    CompletableFuture<byte[]> answer = submissions.add(command, priority);
+    CompletableFuture<byte[]> answer = submissions.add(command, priority, callers);
     entries.sendNext();
     return answer;
   }

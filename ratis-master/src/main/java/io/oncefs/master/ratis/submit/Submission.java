@@ -16,10 +16,12 @@ final class Submission {
   /** Holds a command and the future of its result. */
   static final class Waiting {
     private final byte[] command;
+    private final int callers;
     private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
 
-    Waiting(byte[] command) {
+    Waiting(byte[] command, int callers) {
       this.command = command;
+      this.callers = callers;
     }
 
     byte[] command() {
@@ -42,6 +44,11 @@ final class Submission {
 
   int size() {
     return commands.size();
+  }
+
+  /** Returns how many callers wait for the results. */
+  int callers() {
+    return commands.stream().mapToInt(each -> each.callers).sum();
   }
 
   long commandBytes() {

@@ -20,16 +20,17 @@ import org.jspecify.annotations.Nullable;
  * hundred.
  *
  * <p>A caller that gets a reply usually submits again soon. So the next entry waits for as many
- * commands as there were before, but at most for 1/{@link #LINGER_DIVISOR} of the time that the
- * last entry took. Without this wait, synchronous callers split into two groups that alternate.
+ * callers as there were before, but at most for 1/{@link #LINGER_DIVISOR} of the time that the last
+ * entry took. Without this wait, synchronous callers split into two groups that alternate. A seal
+ * ends the wait.
  *
  * <p>Ratis throws the same exception for an entry that it refused and for one that it logged and
  * then lost track of. The queue records each append to tell the two apart.
  */
 public final class SubmissionQueue {
   private static final int COMMANDS_PER_ENTRY_MAX = 128;
-  private static final int LINGER_DIVISOR = 8;
-  private static final long LINGER_NANOS_MAX = 1_000_000L;
+  private static final int LINGER_DIVISOR = 2;
+  private static final long LINGER_NANOS_MAX = 5_000_000L;
 
   private final int entryBytesMax;
   private final int commandsMax;
@@ -40,8 +41,8 @@ public final class SubmissionQueue {
   private long bytes;
   private long sentNanos;
 
-  /** The number of commands that the next entry waits for, until {@link #lingerUntilNanos}. */
-  private int expectedCommands;
+  /** How many more callers the next entry waits for, until {@link #lingerUntilNanos}. */
+  private int missingCallers;
 
   private long lingerUntilNanos;
   private boolean abandoned;
@@ -60,10 +61,16 @@ public final class SubmissionQueue {
 
   /** Queues a command. {@link #next} decides when it is sent. */
   public CompletableFuture<byte[]> add(byte[] command, Priority priority) {
+    return add(command, priority, 1);
+  }
+
+  /** Queues a command whose result several callers wait for. */
+  public CompletableFuture<byte[]> add(byte[] command, Priority priority, int callers) {
     synchronized (this) {
       String refusal = refusal(command, priority);
       if (refusal == null) {
-        Waiting taken = new Waiting(command.clone());
+        Waiting taken = new Waiting(command.clone(), callers);
+        missingCallers = Math.max(0, missingCallers - callers);
         (priority == Priority.SEAL ? seals : waiting).add(taken);
         bytes += command.length;
         return taken.answer();
@@ -104,7 +111,7 @@ public final class SubmissionQueue {
     if (inFlight != null || unsent() == 0 || isLingering(nowNanos)) {
       return null;
     }
-    expectedCommands = 0;
+    missingCallers = 0;
     sentNanos = nowNanos;
     List<Waiting> taken = new ArrayList<>();
     int batchBytes = 0;
@@ -123,7 +130,11 @@ public final class SubmissionQueue {
   }
 
   private boolean isLingering(long nowNanos) {
-    return unsent() < expectedCommands && bytes < entryBytesMax && lingerUntilNanos - nowNanos > 0;
+    return missingCallers > 0
+        && seals.isEmpty()
+        && unsent() < COMMANDS_PER_ENTRY_MAX
+        && bytes < entryBytesMax
+        && lingerUntilNanos - nowNanos > 0;
   }
 
   synchronized int count() {
@@ -152,9 +163,9 @@ public final class SubmissionQueue {
     inFlight = null;
     bytes -= submission.commandBytes();
     long lingerNanos = Math.min((nowNanos - sentNanos) / LINGER_DIVISOR, LINGER_NANOS_MAX);
-    expectedCommands = Math.min(submission.size() + unsent(), COMMANDS_PER_ENTRY_MAX);
+    missingCallers = submission.callers();
     lingerUntilNanos = nowNanos + lingerNanos;
-    return expectedCommands > 1 && isLingering(nowNanos) ? lingerNanos : 0;
+    return missingCallers + unsent() > 1 && isLingering(nowNanos) ? lingerNanos : 0;
   }
 
   /** Fails all commands, because the log is closed. */

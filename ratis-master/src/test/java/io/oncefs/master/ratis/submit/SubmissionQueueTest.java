@@ -102,7 +102,7 @@ class SubmissionQueueTest {
     Submission alone = next();
     add(3);
     nowNanos += 800 * MICROS;
-    assertEquals(100 * MICROS, end(alone), "three wait, and the fourth has its answer");
+    assertEquals(400 * MICROS, end(alone), "three wait, and the fourth has its answer");
     assertTrue(isHeldBack());
     add(1);
     Submission together = next();
@@ -112,8 +112,20 @@ class SubmissionQueueTest {
     end(together);
     add(2);
     assertTrue(isHeldBack());
-    nowNanos += 100 * MICROS;
+    nowNanos += 400 * MICROS;
     assertEquals(2, next().size(), "the others are gone");
+  }
+
+  @Test
+  void lingersForEveryCallerOfARoundButNotWithASeal() {
+    var unused = submissions.add(new byte[] {1}, Priority.CLIENT, 3);
+    Submission round = next();
+    nowNanos += 800 * MICROS;
+    end(round);
+    add(1);
+    assertTrue(isHeldBack());
+    var unusedSeal = submissions.add(new byte[] {1}, Priority.SEAL);
+    assertEquals(2, next().size());
   }
 
   @Test
@@ -131,7 +143,7 @@ class SubmissionQueueTest {
     add(2);
     Submission slow = next();
     nowNanos += 1_000_000 * MICROS;
-    assertEquals(1_000 * MICROS, end(slow));
+    assertEquals(5_000 * MICROS, end(slow));
   }
 
   @Test

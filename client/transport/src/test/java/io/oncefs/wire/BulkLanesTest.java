@@ -175,11 +175,20 @@ class BulkLanesTest {
   }
 
   @Test
-  void smallAppendsOpenNoConnection() throws Exception {
+  void aFewSmallAppendsOpenNoConnection() throws Exception {
     for (int i = 0; i < 100; i++) {
       await(append(1_000));
     }
     assertFalse(lastWasBulk);
+  }
+
+  @Test
+  void aBusyLaneOfSmallAppendsMoves() throws Exception {
+    for (int i = 0; i < 20_000 && !lastWasBulk; i++) {
+      await(append(10));
+    }
+    assertTrue(lastWasBulk);
+    assertAllArrivedInOrder();
   }
 
   @Test

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends bulk data over connections to the bulk ports, one for each destination and lane. The first
- * large call opens a connection in the background. Calls use gRPC until it is ready, and whenever
+ * large call opens a connection in the background, and so does a busy lane of small appends or
+ * prepares, because the frames cost less than gRPC. Calls use gRPC until it is ready, and whenever
  * there is none.
  *
  * <p>Reads may overtake each other, so only the large ones use the connection. Appends and prepares
@@ -28,12 +29,19 @@ final class BulkConnectionPool {
   /** A smaller call is not worth a connection. */
   private static final int LARGE_BYTES = 128 << 10;
 
+  /** This many smaller calls are worth one too. */
+  private static final int BUSY_CALLS = 1_000;
+
   private static final long BARRIER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Network network;
   private final BiConsumer<LaneKey, PendingCall<ChunkCall, ChunkReply>> grpc;
   private final LongSupplier ids;
   private final Map<LaneKey, BulkConnection> connections = new ConcurrentHashMap<>();
+
+  /** The calls of each lane since it last had a connection. */
+  private final Map<LaneKey, Integer> smallCalls = new ConcurrentHashMap<>();
+
   private volatile boolean closed;
 
   /**
@@ -85,7 +93,9 @@ final class BulkConnectionPool {
       @Nullable BulkConnection connection) {
     grpc.accept(key, call);
     if (connection == null || connection.isReplaceable()) {
-      return large && !closed ? open(key) : null;
+      return (large || smallCalls.merge(key, 1, Integer::sum) >= BUSY_CALLS) && !closed
+          ? open(key)
+          : null;
     }
     if (connection.startHolding()) {
       grpc.accept(key, barrier(connection));
@@ -94,6 +104,7 @@ final class BulkConnectionPool {
   }
 
   private BulkConnection open(LaneKey key) {
+    smallCalls.remove(key);
     network.loop().execute(() -> connections.values().removeIf(BulkConnection::isReplaceable));
     return BulkConnection.open(network, key.to().address(), key.lane());
   }

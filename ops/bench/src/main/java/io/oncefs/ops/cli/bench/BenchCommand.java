@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
       AppendBenchCommand.class,
       ReadBenchCommand.class,
       MetaBenchCommand.class,
+      WarmUpBenchCommand.class,
       EditsBenchCommand.class,
       TransactionBenchCommand.class,
       MachineBenchCommand.class,

@@ -127,8 +127,11 @@ public final class FileBuilder {
    * @throws IOException if the stream fails
    */
   public FileInfo put(InputStream content) throws IOException {
-    Objects.requireNonNull(content, "content");
-    try (FileUpload upload = upload()) {
+    return put(spec(), Objects.requireNonNull(content, "content"));
+  }
+
+  FileInfo put(NewFileSpec file, InputStream content) throws IOException {
+    try (FileUpload upload = uploader.upload(file)) {
       upload.write(content);
       return upload.publish();
     }
@@ -136,16 +139,19 @@ public final class FileBuilder {
 
   /** Begins a {@link #put} whose steps the caller controls. Nothing is sent yet. */
   public FileUpload upload() {
-    return uploader.upload(
-        new NewFileSpec(
-            path,
-            settings,
-            parents,
-            new TreeMap<>(attributes),
-            contentAttribute,
-            overwrite,
-            temporaryPath,
-            mode,
-            maxUnacked));
+    return uploader.upload(spec());
+  }
+
+  NewFileSpec spec() {
+    return new NewFileSpec(
+        path,
+        settings,
+        parents,
+        new TreeMap<>(attributes),
+        contentAttribute,
+        overwrite,
+        temporaryPath,
+        mode,
+        maxUnacked);
   }
 }

@@ -1,6 +1,7 @@
 package io.oncefs.client;
 
 import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Condition;
@@ -8,6 +9,7 @@ import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,33 +89,36 @@ final class FileUploader {
    */
   @Nullable FileInfo putSmall(NewFileSpec file, Slice content, @Nullable Condition condition)
       throws OnceFsException {
-    if (file.mode() != null) {
+    Function<RequestId, MasterRequest.Change> request = smallRequest(file, content, condition);
+    try {
+      return request == null ? null : small.attempt(() -> editor.change(request, file.path()));
+    } catch (LimitExceeded largerThanAChunk) {
+      // Any other limit also applies to the temporary file.
+      return null;
+    }
+  }
+
+  /** Returns the request that publishes a file with its content, or null if there can be none. */
+  static @Nullable Function<RequestId, MasterRequest.Change> smallRequest(
+      NewFileSpec file, Slice content, @Nullable Condition condition) throws OnceFsException {
+    if (file.mode() != null || content.length() > Limits.SMALL_FILE_BYTES_MAX) {
       return null;
     }
     List<Attribute> attributes = PropertyClient.checked(file.attributes());
     NewFileSpec.ContentAttribute late = file.contentAttribute();
     Attribute described = late == null ? null : late.get();
-    try {
-      return small.attempt(
-          () ->
-              editor.change(
-                  request ->
-                      new PutFile(
-                          request,
-                          file.path(),
-                          FileCreator.options(file.settings()),
-                          file.parents(),
-                          attributes,
-                          described,
-                          file.overwrite(),
-                          condition,
-                          content,
-                          content.crc32c()),
-                  file.path()));
-    } catch (LimitExceeded largerThanAChunk) {
-      // Any other limit also applies to the temporary file.
-      return null;
-    }
+    return request ->
+        new PutFile(
+            request,
+            file.path(),
+            FileCreator.options(file.settings()),
+            file.parents(),
+            attributes,
+            described,
+            file.overwrite(),
+            condition,
+            content,
+            content.crc32c());
   }
 
   Temporary createTemporary(NewFileSpec file, String path) throws OnceFsException {

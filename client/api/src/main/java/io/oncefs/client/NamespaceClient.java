@@ -29,7 +29,13 @@ final class NamespaceClient {
 
   FileStatus status(String path) throws OnceFsException {
     MasterRequest.Stat stat = new MasterRequest.Stat(TextChecks.path(path));
-    return ExceptionMapper.await(session.ask(stat, MasterReply.Status.class)).status();
+    return ExceptionMapper.await(session.lookUp(stat)).status();
+  }
+
+  /** Like {@link #file(String)}, if the caller may write it. */
+  FileStatus fileForAppend(String path) throws OnceFsException {
+    MasterRequest.Stat stat = new MasterRequest.Stat(TextChecks.path(path), true);
+    return requireFile(ExceptionMapper.await(session.lookUp(stat)).status());
   }
 
   /** Returns the status of a file, and refuses a directory. */

@@ -265,6 +265,26 @@ public final class OnceFs implements AutoCloseable {
     return new FileBuilder(creator, uploader, Objects.requireNonNull(path, "path"));
   }
 
+  /** Returns an empty batch, which makes many changes faster than separate calls do. */
+  public NamespaceBatch batch() {
+    return new NamespaceBatch(session, shared);
+  }
+
+  /**
+   * Looks up a file that the caller may write at this instant. An open writer keeps its access for
+   * a while after it is withdrawn, so a server that appends for others calls this before each
+   * append. Only the masters are asked, so the length may not be {@linkplain FileInfo#lengthExact
+   * exact}.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if it is a directory
+   * @throws PermissionDenied if the caller may not write it. Masters before version 0.3.0 check
+   *     only the directories above it.
+   */
+  public FileInfo statForAppend(String path) throws OnceFsException {
+    return DirectoryLister.info(namespace.fileForAppend(path));
+  }
+
   /**
    * Creates a directory and any missing parents. Does nothing if the directory exists.
    *

@@ -27,15 +27,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A master's reply. */
 public sealed interface MasterReply {
+  /** A reply with which a change of the namespace can succeed. */
+  sealed interface Changed extends MasterReply {}
 
   /** Answers {@code Stat}, {@code StatFile} and every change that deletes nothing. */
-  record Status(FileStatus status) implements MasterReply {}
+  record Status(FileStatus status) implements Changed {}
 
   /**
    * Answers {@code Delete} and {@code Expunge} with the number of entries removed. A directory tree
    * counts as one.
    */
-  record Deleted(long entries) implements MasterReply {}
+  record Deleted(long entries) implements Changed {}
 
   /** Answers {@code ListDirectory}. */
   record Page(List<FileStatus> entries, boolean complete) implements MasterReply {

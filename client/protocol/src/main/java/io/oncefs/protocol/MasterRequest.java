@@ -112,9 +112,18 @@ public sealed interface MasterRequest {
   @SentBy(CLIENT)
   record Witnessed(Query query) implements MasterRequest {}
 
-  /** Reads the status of a path. */
+  /**
+   * Reads the status of a path.
+   *
+   * @param forAppend whether the caller needs the permission to write it. Masters before version
+   *     0.3.0 ignore it.
+   */
   @SentBy(CLIENT)
-  record Stat(String path) implements Query {}
+  record Stat(String path, boolean forAppend) implements Query {
+    public Stat(String path) {
+      this(path, false);
+    }
+  }
 
   /** Reads the status of a file or directory by its id. */
   @SentBy(CLIENT)

@@ -49,6 +49,7 @@ import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.LeaderClaim;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RangeDigests;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.WriterTable;
@@ -60,6 +61,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Provides at least one sample of every message, with empty, typical and maximal values. */
 public final class SampleMessages {
@@ -117,6 +120,7 @@ public final class SampleMessages {
     all.add(new ChunkRequest.FetchBatches(CHUNK, FAR, MAX_LONG, Limits.READ_BYTES_MAX));
     all.add(new ChunkRequest.Verify(CHUNK, FAR));
     all.add(new ChunkRequest.ListReplicas(LAST_CHUNK, Limits.PAGE_MAX));
+    all.add(new ChunkRequest.ListReplicas(LAST_CHUNK, 1, true));
     all.add(new ChunkRequest.Inspect(LAST_CHUNK));
     return all;
   }
@@ -178,6 +182,13 @@ public final class SampleMessages {
             List.of(new Batch(List.of(), Slice.EMPTY), new Batch(records(), WINDOW))));
     all.add(new ChunkReply.Replicas(List.of(), true));
     all.add(
+        new ChunkReply.Digests(
+            new TreeMap<>(Map.of(0L, -1L, 7L, 1L)),
+            List.of(
+                new ChunkReply.ReplicaSummary(
+                    LAST_CHUNK, ChunkReply.ReplicaState.OPEN, Position.ZERO, true)),
+            RangeDigests.NO_END));
+    all.add(
         new ChunkReply.Replicas(
             List.of(
                 new ChunkReply.ReplicaSummary(
@@ -214,6 +225,7 @@ public final class SampleMessages {
     all.add(new MasterRequest.Expunge(REQUEST, List.of(1L, MAX_LONG)));
     all.add(new MasterRequest.Touch(REQUEST, "/a"));
     all.add(new MasterRequest.Stat("/"));
+    all.add(new MasterRequest.Stat("/", true));
     all.add(new MasterRequest.StatFile(FILE));
     all.add(new MasterRequest.ListDirectory("/", "", 1));
     all.add(new MasterRequest.ListDirectory("/", LONGEST_NAME, Limits.PAGE_MAX));

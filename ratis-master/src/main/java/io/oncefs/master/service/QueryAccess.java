@@ -53,6 +53,8 @@ final class QueryAccess {
     if (request instanceof MasterRequest.ListDirectory && path != null) {
       check.access(
           path, reply instanceof MasterReply.Page ? Permission.READ | Permission.TRAVERSE : 0);
+    } else if (request instanceof MasterRequest.Stat stat && stat.forAppend()) {
+      check.access(stat.path(), Permission.WRITE);
     } else if (path != null) {
       check.access(path, request instanceof MasterRequest.GetProperties ? Permission.READ : 0);
     } else if (request instanceof MasterRequest.GetLastCommit get) {

@@ -12,6 +12,7 @@ import io.oncefs.client.session.common.StallReporter;
 import io.oncefs.client.session.context.ChunkTokens;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.master.MasterClient;
+import io.oncefs.client.session.master.SharedLookups;
 import io.oncefs.client.session.read.ChunkLocationCache;
 import io.oncefs.client.session.read.FileLengthLookup;
 import io.oncefs.client.session.read.FileReadSession;
@@ -66,6 +67,7 @@ public final class ClusterSession implements AutoCloseable {
 
   private final EventLoop loop;
   private final MasterClient masters;
+  private final SharedLookups lookups;
   private final ClientContext context;
   private final LruCache<FileId, FileTail> tails;
   private final LruCache<FileId, ChunkLocationCache> chunks;
@@ -99,6 +101,12 @@ public final class ClusterSession implements AutoCloseable {
             settings.masterAttemptNanos(),
             settings.requestNanos(),
             stalls);
+    this.lookups =
+        new SharedLookups(
+            host.clock(),
+            (request, deadlineNanos, answer) ->
+                this.masters.askFromAnyThread(
+                    request, MasterReply.Status.class, deadlineNanos, answer));
     this.context =
         new ClientContext(
             host,
@@ -126,6 +134,42 @@ public final class ClusterSession implements AutoCloseable {
       masters.askFromAnyThread(request, expected, context.deadline(), answer);
     }
     return answer;
+  }
+
+  /** Like {@link #ask}, but shares a request with concurrent lookups of the same path. */
+  public CompletableFuture<MasterReply.Status> lookUp(MasterRequest.Stat request) {
+    CompletableFuture<MasterReply.Status> answer = new CompletableFuture<>();
+    pending.add(answer);
+    if (!answer.isDone()) {
+      lookups.lookUp(request, context.deadline(), answer);
+    }
+    return answer;
+  }
+
+  /**
+   * Sends changes with new request ids, in as few messages as possible. They may be applied in any
+   * order.
+   */
+  public List<CompletableFuture<MasterReply.Changed>> changeAll(
+      List<Function<RequestId, MasterRequest.Change>> requests) {
+    List<CompletableFuture<MasterReply.Changed>> answers = new ArrayList<>();
+    List<Runnable> sends = new ArrayList<>();
+    long deadlineNanos = context.deadline();
+    for (Function<RequestId, MasterRequest.Change> each : requests) {
+      MasterRequest.Change request = each.apply(masters.nextRequest());
+      CompletableFuture<MasterReply.Changed> answer = new CompletableFuture<>();
+      pending.add(answer);
+      answers.add(answer);
+      sends.add(
+          () ->
+              masters.askFromAnyThread(request, MasterReply.Changed.class, deadlineNanos, answer));
+    }
+    // The network thread sends what is queued once this task has ended.
+    Runnable sendAll = () -> sends.forEach(Runnable::run);
+    if (!context.chunkCalls().runOnSender(sendAll)) {
+      sendAll.run();
+    }
+    return answers;
   }
 
   /**

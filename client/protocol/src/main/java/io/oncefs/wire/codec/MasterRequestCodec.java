@@ -89,7 +89,7 @@ public final class MasterRequestCodec {
     if (request instanceof Change change) {
       NamespaceChangeCodec.write(change, call);
     } else if (request instanceof Stat stat) {
-      call.setStat(StatRequest.newBuilder().setPath(stat.path()));
+      call.setStat(StatRequest.newBuilder().setPath(stat.path()).setForAppend(stat.forAppend()));
     } else if (request instanceof StatFile stat) {
       call.setStatFile(StatFileRequest.newBuilder().setFile(stat.file().value()));
     } else if (request instanceof ListDirectory list) {
@@ -211,7 +211,8 @@ public final class MasterRequestCodec {
 
   private static MasterRequest readRequest(MasterCall call) {
     return switch (call.getRequestCase()) {
-      case STAT -> new Stat(FieldChecks.path(call.getStat().getPath()));
+      case STAT ->
+          new Stat(FieldChecks.path(call.getStat().getPath()), call.getStat().getForAppend());
       case STAT_FILE -> new StatFile(new FileId(call.getStatFile().getFile()));
       case LIST_DIRECTORY -> read(call.getListDirectory());
       case LIST_CHUNKS -> read(call.getListChunks());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.Identity;
+import io.oncefs.client.Interrupted;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -13,6 +14,7 @@ import io.oncefs.ops.pki.PkiDirectory;
 import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.Entropy;
 import io.oncefs.runtime.real.SystemEntropy;
+import io.oncefs.runtime.real.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,12 @@ public final class AccessKeys {
 
   /** Has a directory for each user. */
   public static final String UPLOADS = HOME + "/uploads";
+
+  /**
+   * How long a gateway may admit requests without a key, from the start of a lookup that found
+   * none. {@link #create} waits for twice as long, so no gateway does once it has returned.
+   */
+  public static final Duration ABSENCE_CACHED = Duration.ofMillis(50);
 
   private static final String KEYS = HOME + "/keys";
   private static final String ID_LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
@@ -107,7 +115,19 @@ public final class AccessKeys {
         .attribute("token", token.getBytes(UTF_8))
         .attribute("issuer", issuer.getBytes(UTF_8))
         .create();
+    if (token.isEmpty()) {
+      awaitGateways();
+    }
     return key;
+  }
+
+  private static void awaitGateways() throws Interrupted {
+    try {
+      Threads.pause(ABSENCE_CACHED.multipliedBy(2));
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new Interrupted("interrupted after the access key was created");
+    }
   }
 
   private void claim(String directory, String owner, int mode) throws OnceFsException {

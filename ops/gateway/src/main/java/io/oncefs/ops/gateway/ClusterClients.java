@@ -71,6 +71,9 @@ final class ClusterClients implements Callers, AutoCloseable {
   private final Map<Caller, Lease> byCaller = new HashMap<>();
   private volatile boolean keysRequired;
 
+  /** Until when the last lookup that found no keys is relied on. */
+  private volatile long anonymousUntilNanos;
+
   /** A user's client, which is closed when no request has used it for a while. */
   private static final class Lease {
     final Caller caller;
@@ -92,6 +95,7 @@ final class ClusterClients implements Callers, AutoCloseable {
     this.masters = masters;
     this.certificates = certificates;
     this.clock = clock;
+    this.anonymousUntilNanos = clock.nanos();
     this.own = builder().connect();
     this.keys = new AccessKeys(own);
     this.keysRequired = certificates != null || !loopback;
@@ -117,8 +121,13 @@ final class ClusterClients implements Callers, AutoCloseable {
 
   @Override
   public boolean areAnonymous() throws OnceFsException {
-    if (!keysRequired && keys.areRequired()) {
-      keysRequired = true;
+    long now = clock.nanos();
+    if (!keysRequired && now - anonymousUntilNanos >= 0) {
+      if (keys.areRequired()) {
+        keysRequired = true;
+      } else {
+        anonymousUntilNanos = now + AccessKeys.ABSENCE_CACHED.toNanos();
+      }
     }
     return !keysRequired;
   }

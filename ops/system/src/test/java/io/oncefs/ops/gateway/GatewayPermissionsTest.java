@@ -154,6 +154,39 @@ class GatewayPermissionsTest {
   }
 
   @Test
+  void aStreamThatWasWithdrawnAcceptsNoLaterAppend() throws Exception {
+    StreamClient user =
+        streamClient().as(new AccessKeys(CLUSTER.admin).create("wanda", List.of()).token());
+    for (String change : List.of("private", "read-only", "hidden", "renamed", "deleted")) {
+      String directory = "/withdrawn/" + change;
+      String path = directory + "/stream";
+      String type = "Content-Type: application/octet-stream";
+      CLUSTER.admin.create(path);
+      long id = CLUSTER.admin.stat(path).id();
+      CLUSTER.admin.chmod(path, SecureCluster.mode("666"));
+      assertEquals(204, user.status("POST", path, "a", type), change);
+      assertEquals(200, user.status("POST", path, "b", StreamClient.producer("p", 0, 0, type)));
+      switch (change) {
+        case "private" -> CLUSTER.admin.chmod(path, SecureCluster.mode("600"));
+        case "read-only" -> CLUSTER.admin.chmod(path, SecureCluster.mode("644"));
+        case "hidden" -> CLUSTER.admin.chmod(directory, SecureCluster.mode("700"));
+        case "renamed" -> CLUSTER.admin.rename(path, path + "-old");
+        default -> CLUSTER.admin.delete(path, false);
+      }
+      boolean gone = change.equals("renamed") || change.equals("deleted");
+      assertEquals(gone ? 404 : 403, user.status("POST", path, "c", type), change);
+      assertEquals(
+          gone ? 404 : 401,
+          user.status("POST", path, "d", StreamClient.producer("p", 0, 1, type)),
+          change);
+      if (change.equals("deleted")) {
+        CLUSTER.admin.undelete(path);
+      }
+      assertEquals(2, CLUSTER.admin.stat(id).length(), change);
+    }
+  }
+
+  @Test
   void aJwtActsAsItsSubjectWithItsGroups() throws Exception {
     String text = "Content-Type: text/plain";
     CLUSTER.give("/jwt", "admin", SecureCluster.mode("770"));

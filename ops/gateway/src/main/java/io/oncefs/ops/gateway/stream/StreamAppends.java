@@ -66,7 +66,7 @@ public final class StreamAppends {
   /** Appends a body, closes the stream, or does both. */
   public Result append(Caller caller, String path, Request request, byte[] body)
       throws IOException {
-    StreamFile stream = streams.use(caller, path);
+    StreamFile stream = streams.useForAppend(caller, path);
     if (body.length == 0 && !request.close()) {
       throw StreamError.badRequest("an append needs a body, or Stream-Closed: true");
     } else if (stream.info().finished()) {

@@ -9,9 +9,10 @@ import io.oncefs.ops.gateway.store.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The file that a stream's path named at one instant, opened for one caller. */
-public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config) {
+public final class StreamFile {
   /** Other servers of the protocol begin each stream at an offset of zeros. */
   private static final Pattern START = Pattern.compile("-1|0+_0+");
 
@@ -22,8 +23,41 @@ public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config
     }
   }
 
+  private final Caller caller;
+  private final FileInfo info;
+  private final StreamConfig config;
+
+  /** Null until it is needed, which it is not for most appends. */
+  private @Nullable ReadChannel channel;
+
+  StreamFile(Caller caller, FileInfo info, StreamConfig config) {
+    this.caller = caller;
+    this.info = info;
+    this.config = config;
+  }
+
+  StreamFile(Caller caller, ReadChannel channel, StreamConfig config) {
+    this(caller, channel.info(), config);
+    this.channel = channel;
+  }
+
+  public Caller caller() {
+    return caller;
+  }
+
   public FileInfo info() {
-    return channel.info();
+    return info;
+  }
+
+  public StreamConfig config() {
+    return config;
+  }
+
+  synchronized ReadChannel channel() throws OnceFsException {
+    if (channel == null) {
+      channel = fs().channel(info);
+    }
+    return channel;
   }
 
   OnceFs fs() {
@@ -55,7 +89,7 @@ public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config
   Span from(String offset) throws IOException {
     long id = info().id();
     if (offset.equals("now") || START.matcher(offset).matches()) {
-      ReadChannel.Range range = channel.range(0);
+      ReadChannel.Range range = channel().range(0);
       return new Span(
           offsetsOf(range),
           offset.equals("now") ? range.length() : range.firstOffset(),
@@ -66,7 +100,7 @@ public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config
       throw new StreamError(
           410, "the offset belongs to another stream, or to an earlier one at this path");
     }
-    ReadChannel.Range range = channel.range(known.truncations());
+    ReadChannel.Range range = channel().range(known.truncations());
     OffsetSpace offsets = offsetsOf(range);
     if (known.truncations() > range.truncations()
         || known.position() > range.unchangedLength()
@@ -79,15 +113,15 @@ public record StreamFile(Caller caller, ReadChannel channel, StreamConfig config
     return new Span(offsets, known.position(), range.length());
   }
 
-  private OffsetSpace offsetsOf(ReadChannel.Range latest) {
-    return new OffsetSpace(info().id(), latest.truncations(), channel.revisions());
+  private OffsetSpace offsetsOf(ReadChannel.Range latest) throws OnceFsException {
+    return new OffsetSpace(info().id(), latest.truncations(), channel().revisions());
   }
 
   /** Reads bytes that are known to be committed. */
   byte[] read(long from, int count) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(count);
     while (bytes.hasRemaining()) {
-      if (channel.read(bytes, from + bytes.position()) < 0) {
+      if (channel().read(bytes, from + bytes.position()) < 0) {
         throw StreamError.unavailable("the stream was cut while it was read");
       }
     }

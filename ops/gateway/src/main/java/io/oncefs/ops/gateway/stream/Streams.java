@@ -33,6 +33,12 @@ public final class Streams {
 
   private record Key(Caller caller, long file) {}
 
+  private enum Use {
+    DESCRIBE,
+    READ,
+    APPEND
+  }
+
   /** What is cached of a file. */
   private static final class Metadata {
     final StreamConfig config;
@@ -74,14 +80,14 @@ public final class Streams {
    * @throws NotFound if there is none, or it has expired
    */
   public StreamFile open(Caller caller, String path) throws IOException {
-    return open(caller, path, false);
+    return open(caller, path, Use.DESCRIBE);
   }
 
-  private StreamFile open(Caller caller, String path, boolean renew) throws IOException {
+  private StreamFile open(Caller caller, String path, Use use) throws IOException {
     OnceFs fs = caller.fs();
     for (int i = 0; i < LOOKUPS_MAX; i++) {
-      ReadChannel channel = fs.channel(path);
-      FileInfo file = channel.info();
+      ReadChannel channel = use == Use.APPEND ? null : fs.channel(path);
+      FileInfo file = channel == null ? fs.statForAppend(path) : channel.info();
       Key key = new Key(caller, file.id());
       Metadata known = cache.getIfPresent(key);
       if (known == null || clock.wallMillis() >= known.deadlineMillis(file)) {
@@ -92,17 +98,24 @@ public final class Streams {
         }
         cache.put(key, known);
       }
-      if (renew) {
+      if (use != Use.DESCRIBE) {
         renew(fs, file, known);
       }
-      return new StreamFile(caller, channel, known.config);
+      return channel == null
+          ? new StreamFile(caller, file, known.config)
+          : new StreamFile(caller, channel, known.config);
     }
     throw StreamError.unavailable("the file at " + path + " keeps changing");
   }
 
-  /** Opens a stream for a read or an append, which restarts its time to live. */
+  /** Opens a stream for a read, which restarts its time to live. */
   StreamFile use(Caller caller, String path) throws IOException {
-    return open(caller, path, true);
+    return open(caller, path, Use.READ);
+  }
+
+  /** Like {@link #use}, if the caller may write the stream now. */
+  StreamFile useForAppend(Caller caller, String path) throws IOException {
+    return open(caller, path, Use.APPEND);
   }
 
   /** Deletes the file and throws if it has expired. Returns false if it has changed meanwhile. */

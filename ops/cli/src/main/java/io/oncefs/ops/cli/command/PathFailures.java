@@ -45,11 +45,19 @@ public final class PathFailures {
   /** Runs a step that involves several paths, such as the source and the target of a copy. */
   public void attempt(List<String> paths, Step step) {
     if (!isStopped()) {
-      try {
-        step.run();
-      } catch (IOException | CommandFailure | IllegalArgumentException failed) {
-        add(FailureMapper.of(failed, paths));
-      }
+      collect(paths, step);
+    }
+  }
+
+  /**
+   * Records the outcome of a change that was sent in a batch, even if the command has stopped
+   * since.
+   */
+  public void collect(List<String> paths, Step outcome) {
+    try {
+      outcome.run();
+    } catch (IOException | CommandFailure | IllegalArgumentException failed) {
+      add(FailureMapper.of(failed, paths));
     }
   }
 

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.ops.gateway.store.Appends;
 import io.oncefs.ops.gateway.store.Buckets;
+import io.oncefs.ops.gateway.store.BulkDelete;
 import io.oncefs.ops.gateway.store.Digests;
 import io.oncefs.ops.gateway.store.Listing;
 import io.oncefs.ops.gateway.store.MultipartUploads;
 import io.oncefs.ops.gateway.store.ObjectInfo;
 import io.oncefs.ops.gateway.store.ObjectPath;
 import io.oncefs.ops.gateway.store.ObjectStore;
+import io.oncefs.ops.gateway.store.Preconditions;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
@@ -18,9 +20,11 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.gaul.s3proxy.blobstore.BlobStore;
 import org.gaul.s3proxy.blobstore.SdkResponses;
 import org.gaul.s3proxy.blobstore.domain.MultipartUpload;
@@ -42,6 +46,7 @@ import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
+import software.amazon.awssdk.services.s3.model.DeletedObject;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadBucketRequest;
@@ -56,6 +61,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectCannedACL;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.Part;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
@@ -367,8 +373,42 @@ final class FileBlobStore implements BlobStore {
     return call(
         () -> {
           buckets().require(bucket(request.bucket()));
-          return BlobStore.super.removeBlobs(request);
+          Map<ObjectIdentifier, ObjectPath> paths = unconditional(request);
+          Set<ObjectPath> gone = new BulkDelete(exchange.caller).run(paths.values());
+          List<DeletedObject> deleted = new ArrayList<>();
+          List<ObjectIdentifier> rest = new ArrayList<>();
+          for (ObjectIdentifier each : request.delete().objects()) {
+            if (gone.contains(paths.get(each))) {
+              deleted.add(
+                  DeletedObject.builder().key(each.key()).versionId(each.versionId()).build());
+            } else {
+              rest.add(each);
+            }
+          }
+          DeleteObjectsResponse response =
+              BlobStore.super.removeBlobs(
+                  request.toBuilder()
+                      .delete(request.delete().toBuilder().objects(rest).build())
+                      .build());
+          deleted.addAll(response.deleted());
+          return response.toBuilder().deleted(deleted).build();
         });
+  }
+
+  /** Returns the paths of the valid keys, unless the request has conditions. */
+  private Map<ObjectIdentifier, ObjectPath> unconditional(DeleteObjectsRequest request)
+      throws IOException {
+    Map<ObjectIdentifier, ObjectPath> paths = new LinkedHashMap<>();
+    if (exchange.request.preconditions("").equals(Preconditions.NONE)) {
+      for (ObjectIdentifier each : request.delete().objects()) {
+        try {
+          paths.put(each, bucket(request.bucket()).object(each.key()));
+        } catch (S3Error invalid) {
+          // The single delete reports it.
+        }
+      }
+    }
+    return paths;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file.namespace;
 
+import io.oncefs.client.NamespaceBatch;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
@@ -15,7 +16,10 @@ import io.oncefs.ops.cli.file.Globs;
 import io.oncefs.ops.cli.file.list.Usage;
 import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.text.Counted;
+import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -35,6 +39,8 @@ import picocli.CommandLine.Spec;
             + " empty`. The temporary file of an upload is removed permanently.",
     footer = {"oncefs rm /log", "oncefs rm -f '/tmp/*.part'", "oncefs rm -r --yes /logs"})
 public final class RemoveCommand implements Callable<Integer> {
+  private static final int PATHS_PER_BATCH = 256;
+
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Spec private CommandSpec command = CommandSpec.create();
   @Mixin private ConditionOptions condition = new ConditionOptions();
@@ -76,20 +82,37 @@ public final class RemoveCommand implements Callable<Integer> {
       if (recursive && !yes && !force) {
         requireNoDirectory(fs, all);
       }
-      PathFailures.forEach(all, path -> remove(fs, path));
+      PathFailures failures = new PathFailures();
+      for (int i = 0; i < all.size(); i += PATHS_PER_BATCH) {
+        List<String> some = all.subList(i, Math.min(all.size(), i + PATHS_PER_BATCH));
+        failures.attempt(some.get(0), () -> remove(fs, some, failures));
+      }
+      failures.throwIfAny();
     }
     return 0;
   }
 
-  private void remove(OnceFs fs, String path) throws OnceFsException {
+  private void remove(OnceFs fs, List<String> some, PathFailures failures) throws OnceFsException {
+    // If no master answers this lookup, it is certain that nothing was removed.
+    var unused = fs.exists("/");
+    NamespaceBatch batch = fs.batch();
+    Map<String, PathFailures.Step> outcomes = new LinkedHashMap<>();
+    for (String path : some) {
+      outcomes.put(
+          path,
+          condition.isGiven()
+              ? () -> fs.delete(path, recursive, condition.on(fs, path))
+              : batch.delete(path, recursive)::check);
+    }
+    batch.run();
+    outcomes.forEach(
+        (path, outcome) -> failures.collect(List.of(path), () -> finish(fs, path, outcome)));
+  }
+
+  private void finish(OnceFs fs, String path, PathFailures.Step outcome)
+      throws IOException, CommandFailure {
     try {
-      // If no master answers this lookup, it is certain that nothing was removed.
-      var unused = fs.exists(path);
-      if (condition.isGiven()) {
-        fs.delete(path, recursive, condition.on(fs, path));
-      } else {
-        fs.delete(path, recursive);
-      }
+      outcome.run();
       if (TemporaryUpload.isTemporary(ClusterPath.name(path))) {
         TemporaryUpload.expunge(fs, path);
       }

@@ -2,11 +2,13 @@ package io.oncefs.ops.cli.file.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.client.FileBuilder;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.LimitExceeded;
+import io.oncefs.client.NamespaceBatch;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -15,6 +17,7 @@ import io.oncefs.client.Retention;
 import io.oncefs.client.UpgradeRequired;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.PathFailures.Step;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.transfer.OptionalRequest;
@@ -38,6 +41,9 @@ public final class ClusterTree implements FileTree {
 
   /** The attribute of a directory that an upload of a tree has created. */
   private static final String COPY = "oncefs.copy";
+
+  /** Larger files are not uploaded in batches, which hold their content in memory. */
+  private static final int BATCHED_BYTES_MAX = 64 << 10;
 
   private static final int PRIVATE_DIRECTORY = 0b111_000_000;
 
@@ -125,6 +131,14 @@ public final class ClusterTree implements FileTree {
   }
 
   @Override
+  public List<Step> makeDirectories(List<String> paths) {
+    NamespaceBatch batch = fs.batch();
+    List<Step> outcomes = paths.stream().<Step>map(each -> batch.mkdirs(each)::check).toList();
+    batch.run();
+    return outcomes;
+  }
+
+  @Override
   public void makeDirectory(String path, String file) throws OnceFsException {
     fs.create(ClusterPath.child(path, file));
   }
@@ -171,22 +185,57 @@ public final class ClusterTree implements FileTree {
 
   @Override
   public void write(Transfer transfer, Progress progress) throws IOException, CommandFailure {
-    String target = transfer.target();
-    String temporary = ClusterPath.child(ClusterPath.parent(target), transfer.temporary());
     if (transfer.from().equals(this)) {
-      copy(transfer, temporary, progress);
+      copy(transfer, temporaryPath(transfer), progress);
       return;
     }
     Entry source = transfer.source();
     boolean link = source.kind() == Kind.LINK;
     try (InputStream in =
         link ? InputStream.nullInputStream() : transfer.from().open(source.path())) {
-      (link ? linkTo(source.detail()) : newFile)
-          .at(fs, target)
-          .overwrite(transfer.replace())
-          .temporaryPath(temporary)
+      builder(link ? linkTo(source.detail()) : newFile, transfer)
           .put(Streams.reporting(in, progress));
     }
+  }
+
+  @Override
+  public boolean gainsFromBatch(FileTree from, Entry source) {
+    return !from.equals(this) && source.kind() == Kind.FILE && source.bytes() <= BATCHED_BYTES_MAX;
+  }
+
+  @Override
+  public List<Step> writeAll(List<Transfer> transfers, Progress progress) {
+    NamespaceBatch batch = fs.batch();
+    List<Step> outcomes = transfers.stream().map(each -> add(batch, each, progress)).toList();
+    batch.run();
+    return outcomes;
+  }
+
+  private Step add(NamespaceBatch batch, Transfer transfer, Progress progress) {
+    byte[] content;
+    try (InputStream in = transfer.from().open(transfer.source().path())) {
+      content = in.readNBytes(BATCHED_BYTES_MAX + 1);
+    } catch (IOException unreadable) {
+      return () -> {
+        throw unreadable;
+      };
+    }
+    if (content.length > BATCHED_BYTES_MAX) {
+      // It has grown since it was listed.
+      return () -> write(transfer, progress);
+    }
+    progress.step(content.length);
+    return batch.put(builder(newFile, transfer), content)::check;
+  }
+
+  private FileBuilder builder(NewFile file, Transfer transfer) {
+    return file.at(fs, transfer.target())
+        .overwrite(transfer.replace())
+        .temporaryPath(temporaryPath(transfer));
+  }
+
+  private static String temporaryPath(Transfer transfer) {
+    return ClusterPath.child(ClusterPath.parent(transfer.target()), transfer.temporary());
   }
 
   private static NewFile linkTo(String target) {

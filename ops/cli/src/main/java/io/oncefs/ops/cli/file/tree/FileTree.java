@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file.tree;
 
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.PathFailures.Step;
 import io.oncefs.ops.cli.command.Progress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,6 +56,15 @@ public interface FileTree {
 
   void makeDirectory(String path) throws IOException;
 
+  /**
+   * Begins to create several directories.
+   *
+   * @return for each path, a step that completes its creation or throws its failure
+   */
+  default List<Step> makeDirectories(List<String> paths) {
+    return paths.stream().<Step>map(each -> () -> makeDirectory(each)).toList();
+  }
+
   /** Creates a directory together with an empty file in it, so that it is never seen without. */
   void makeDirectory(String path, String file) throws IOException;
 
@@ -70,6 +80,20 @@ public interface FileTree {
 
   /** Copies a file, which appears at the target only when it is complete. */
   void write(Transfer transfer, Progress progress) throws IOException, CommandFailure;
+
+  /** Whether {@link #writeAll} is faster for such a file than {@link #write}. */
+  default boolean gainsFromBatch(FileTree from, Entry source) {
+    return false;
+  }
+
+  /**
+   * Begins to copy several files.
+   *
+   * @return for each file, a step that completes its copy or throws its failure
+   */
+  default List<Step> writeAll(List<Transfer> transfers, Progress progress) {
+    return transfers.stream().<Step>map(each -> () -> write(each, progress)).toList();
+  }
 
   /**
    * One file to copy.

@@ -8,6 +8,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Output;
 import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.cli.command.PathFailures.Step;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.tree.FileTree.Entry;
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,11 @@ public final class TreeCopy {
   public static final int THREADS_MAX = 64;
 
   private static final int COMPARE_BYTES = 1 << 18;
+
+  /** The most small files that one thread copies in a batch, and that all threads do together. */
+  private static final int BATCH_MAX = 32;
+
+  private static final int BATCHED_MAX = 512;
 
   private final FileTree from;
   private final FileTree to;
@@ -188,7 +196,7 @@ public final class TreeCopy {
       to.makeDirectory(target, names.marker());
       markAsCopy(target, names);
     }
-    plan(source, path, to.find(path), names);
+    plan(source, path, to.find(path), () -> to.makeDirectory(path), names);
   }
 
   /**
@@ -253,8 +261,13 @@ public final class TreeCopy {
         .collect(Collectors.toSet());
   }
 
-  /** Creates the directories, and collects the files to copy. */
-  private void plan(Entry source, String target, @Nullable Entry existing, TemporaryNames names)
+  /**
+   * Creates the directories, and collects the files to copy.
+   *
+   * @param creation creates the target if it is a missing directory
+   */
+  private void plan(
+      Entry source, String target, @Nullable Entry existing, Step creation, TemporaryNames names)
       throws IOException, CommandFailure {
     if (source.kind() == Kind.INVALID) {
       throw new CommandFailure(
@@ -277,7 +290,7 @@ public final class TreeCopy {
     }
     Map<String, Entry> present = new HashMap<>();
     if (existing == null) {
-      to.makeDirectory(target);
+      creation.run();
     } else {
       to.deleteAll(target, names.prefix(), names.marker());
       to.list(target).forEach(each -> present.put(each.name(), each));
@@ -289,12 +302,23 @@ public final class TreeCopy {
             target,
             present.keySet().stream().allMatch(TemporaryUpload::isTemporary));
     directories++;
-    for (Entry each : entries) {
-      if (!TemporaryUpload.isTemporary(each.name())) {
-        String path = ClusterPath.child(target, each.name());
-        failures.attempt(
-            List.of(each.path(), path), () -> plan(each, path, present.get(each.name()), names));
-      }
+    List<Entry> wanted =
+        entries.stream().filter(each -> !TemporaryUpload.isTemporary(each.name())).toList();
+    Predicate<Entry> isMissingDirectory =
+        each -> each.kind() == Kind.DIRECTORY && !present.containsKey(each.name());
+    Iterator<Step> creations =
+        to.makeDirectories(
+                wanted.stream()
+                    .filter(isMissingDirectory)
+                    .map(each -> ClusterPath.child(target, each.name()))
+                    .toList())
+            .iterator();
+    for (Entry each : wanted) {
+      String path = ClusterPath.child(target, each.name());
+      Step created = isMissingDirectory.test(each) ? creations.next() : () -> {};
+      failures.attempt(
+          List.of(each.path(), path),
+          () -> plan(each, path, present.get(each.name()), created, names));
     }
     entered.add(Map.entry(source.path(), target));
   }
@@ -305,12 +329,27 @@ public final class TreeCopy {
     try (Progress progress = Progress.ofBytes("copy to " + target, total)) {
       List<Future<?>> started = new ArrayList<>();
       Queue<Task> overQuota = new ConcurrentLinkedQueue<>();
+      List<Task> small = new ArrayList<>();
       for (Task each : tasks) {
+        if (each.existing() == null && to.gainsFromBatch(from, each.source())) {
+          small.add(each);
+        } else {
+          started.add(
+              threads.submit(
+                  () ->
+                      failures.attempt(
+                          each.paths(),
+                          () ->
+                              deferOverQuota(each, () -> copy(each, names, progress), overQuota))));
+        }
+      }
+      int size = Math.min(BATCH_MAX, BATCHED_MAX / options.threads());
+      for (int i = 0; i < small.size(); i += size) {
+        List<Task> batch = small.subList(i, Math.min(small.size(), i + size));
         started.add(
             threads.submit(
                 () ->
-                    failures.attempt(
-                        each.paths(), () -> copyOrDefer(each, names, progress, overQuota))));
+                    failures.attempt(target, () -> copyBatch(batch, names, progress, overQuota))));
       }
       for (Future<?> each : started) {
         each.get();
@@ -332,16 +371,38 @@ public final class TreeCopy {
    * A large upload in progress is charged for its open chunk, so a file that exceeds a quota now
    * may fit when it is alone.
    */
-  private void copyOrDefer(
-      Task task, TemporaryNames names, Progress progress, Queue<Task> overQuota)
+  private static void deferOverQuota(Task task, Step copy, Queue<Task> overQuota)
       throws IOException, CommandFailure {
     try {
-      copy(task, names, progress);
+      copy.run();
     } catch (OnceFsException failed) {
       if (!(failed instanceof QuotaExceeded || failed.getCause() instanceof QuotaExceeded)) {
         throw failed;
       }
       overQuota.add(task);
+    }
+  }
+
+  /** Copies files whose targets do not exist. */
+  private void copyBatch(
+      List<Task> batch, TemporaryNames names, Progress progress, Queue<Task> overQuota) {
+    Iterator<Step> writes =
+        to.writeAll(
+                batch.stream()
+                    .map(
+                        each ->
+                            new Transfer(from, each.source(), each.target(), names.next(), false))
+                    .toList(),
+                progress)
+            .iterator();
+    for (Task each : batch) {
+      Step write = writes.next();
+      Step counted =
+          () -> {
+            write.run();
+            onCopied(each.source());
+          };
+      failures.collect(each.paths(), () -> deferOverQuota(each, counted, overQuota));
     }
   }
 
@@ -375,6 +436,10 @@ public final class TreeCopy {
               + "; add --force to replace it");
     }
     to.write(new Transfer(from, source, task.target(), names.next(), existing != null), progress);
+    onCopied(source);
+  }
+
+  private void onCopied(Entry source) {
     if (source.kind() == Kind.FILE && !source.detail().isEmpty() && !from.equals(to)) {
       say.accept(source.detail());
     }

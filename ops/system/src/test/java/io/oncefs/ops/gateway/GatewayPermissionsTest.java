@@ -154,6 +154,23 @@ class GatewayPermissionsTest {
   }
 
   @Test
+  void anObjectThatWasMadePrivateAcceptsNoLaterAppend() throws Exception {
+    S3Client s3 = CLIENTS.get(Account.USERS.get(0));
+    CLUSTER.admin.create("/revoked/log");
+    CLUSTER.admin.chmod("/revoked/log", SecureCluster.mode("666"));
+    s3.putObject(
+        put -> put.bucket("revoked").key("log").writeOffsetBytes(0L), RequestBody.fromString("a"));
+    CLUSTER.admin.chmod("/revoked/log", SecureCluster.mode("644"));
+    assertPermitted(
+        false,
+        () ->
+            s3.putObject(
+                put -> put.bucket("revoked").key("log").writeOffsetBytes(1L),
+                RequestBody.fromString("b")));
+    assertEquals(1, CLUSTER.admin.length("/revoked/log"));
+  }
+
+  @Test
   void aStreamThatWasWithdrawnAcceptsNoLaterAppend() throws Exception {
     StreamClient user =
         streamClient().as(new AccessKeys(CLUSTER.admin).create("wanda", List.of()).token());

@@ -208,6 +208,11 @@ public final class Appends {
         requireSameHeaders(request);
       }
       if (request.bytes().length > 0) {
+        // An open appender keeps its access for a while after it is withdrawn.
+        if (request.caller().secure()
+            && request.caller().fs().statForAppend(file.path()).id() != file.id()) {
+          throw new Moved();
+        }
         appendAtEnd(request, writers, file);
       }
     } else if (request.offset() < file.length() && isRecorded(request, writers, file)) {

@@ -65,13 +65,19 @@ public final class PathFailures {
     return stopped;
   }
 
-  /** Records a failure. */
+  /**
+   * Records a failure. An unknown outcome decides the exit code, and an outage is shown only once.
+   */
   public synchronized void add(CommandFailure failure) {
     count++;
-    if (FATAL.contains(failure.code()) && !stopped) {
+    boolean fatal = FATAL.contains(failure.code());
+    if (fatal
+        && (!stopped
+            || (failure.code() == ExitCode.OUTCOME_UNKNOWN
+                && shown.get(0).code() != ExitCode.OUTCOME_UNKNOWN))) {
       stopped = true;
       shown.add(0, failure);
-    } else if (shown.size() < SHOWN_MAX) {
+    } else if (shown.size() < SHOWN_MAX && failure.code() != ExitCode.UNAVAILABLE) {
       shown.add(failure);
     }
   }

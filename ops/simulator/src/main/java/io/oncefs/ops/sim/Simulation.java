@@ -123,6 +123,11 @@ public final class Simulation implements ActorWorkload.Run {
         mirror.finish();
       }
       if (anomalies.isEmpty()) {
+        // An admin fault may have outlasted the first attempt to undo it.
+        restoreAdminState(cluster, nemesis);
+        if (mirror != null) {
+          restoreAdminState(mirror.target, mirror.nemesis);
+        }
         new FinalCheck(this, targets, scratches, tailed, applications).run();
       }
     } catch (RuntimeException | Error failed) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * NamespaceBatch batch = fs.batch();
- * List<NamespaceBatch.Outcome> outcomes = paths.stream().map(path -> batch.delete(path, false)).toList();
+ * List<NamespaceBatch.Outcome> outcomes =
+ *     paths.stream().map(path -> batch.delete(path, false)).toList();
  * batch.run();
  * for (NamespaceBatch.Outcome each : outcomes) {
  *   each.check();

@@ -25,8 +25,7 @@ import java.util.stream.LongStream;
 
 /**
  * Reads what the copies of a page of directory entries need, one table at a time. Most of those
- * rows do not exist, and one seek shows that for the whole page. It affects only the speed of a
- * snapshot.
+ * rows do not exist, and one seek shows that for the whole page.
  */
 final class CopyPrefetch {
   private static final List<TableSpec<FileId, ?>> OF_SOURCES =

@@ -62,6 +62,7 @@
     <nimbus.version>10.11.1</nimbus.version>
     <caffeine.version>3.3.1</caffeine.version>
     <rocksdb.version>11.14.0</rocksdb.version>
+    <zstd.version>1.5.7-17</zstd.version>
     <!-- 4.2.40 is published without some of its files. -->
     <metrics.version>4.2.39</metrics.version>
     <prometheus.version>1.10.0</prometheus.version>

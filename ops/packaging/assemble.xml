@@ -48,6 +48,9 @@
   <condition property="netty.natives" value="META-INF/native/*_aarch_64.jnilib">
     <os name="Mac OS X" arch="aarch64"/>
   </condition>
+  <condition property="zstd.native" value="darwin/${os.arch}/*" else="linux/${os.arch}/*">
+    <os family="mac"/>
+  </condition>
   <condition property="rocksdb.library" value="librocksdbjni.dylib" else="librocksdbjni.so">
     <os family="mac"/>
   </condition>
@@ -161,6 +164,10 @@
     </unzip>
     <unzip src="${org.apache.ratis:ratis-thirdparty-misc:jar}" dest="${dist}/native" overwrite="false">
       <patternset includes="${netty.natives}"/>
+      <flattenmapper/>
+    </unzip>
+    <unzip src="${com.github.luben:zstd-jni:jar}" dest="${dist}/native" overwrite="false">
+      <patternset includes="${zstd.native}"/>
       <flattenmapper/>
     </unzip>
     <zip destfile="${rocksdb.jar}">

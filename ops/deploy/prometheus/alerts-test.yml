@@ -327,6 +327,22 @@ tests:
               runbook: ops/docs/monitoring.md#oncefstierfailing
       - {alertname: OnceFSTierFailing, eval_time: 60m, exp_alerts: []}
 
+  - name: KeyUnavailable
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_keys_unavailable{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSKeyUnavailable, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSKeyUnavailable
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: A chunkserver cannot use a key of cold chunks.
+              runbook: ops/docs/monitoring.md#oncefskeyunavailable
+      - {alertname: OnceFSKeyUnavailable, eval_time: 60m, exp_alerts: []}
+
   - name: TierDamaged
     interval: 1m
     input_series:

@@ -154,6 +154,15 @@ groups:
           summary: "A tier or an erasure code cannot take chunks."
           runbook: ops/docs/monitoring.md#oncefstierfailing
 
+      - alert: OnceFSKeyUnavailable
+        expr: max by (cluster) (oncefs_master_keys_unavailable) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A chunkserver cannot use a key of cold chunks."
+          runbook: ops/docs/monitoring.md#oncefskeyunavailable
+
       - alert: OnceFSTierDamaged
         expr: max by (cluster) (oncefs_master_tier_images_damaged) > 0
         for: 1m

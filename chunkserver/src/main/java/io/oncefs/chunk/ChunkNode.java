@@ -27,6 +27,8 @@ import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.chunk.tier.FragmentClient;
 import io.oncefs.chunk.tier.FragmentReads;
 import io.oncefs.chunk.tier.ImageReads;
+import io.oncefs.chunk.tier.KeyService;
+import io.oncefs.chunk.tier.Keyring;
 import io.oncefs.chunk.tier.StripeRebuilder;
 import io.oncefs.chunk.tier.TierTasks;
 import io.oncefs.common.ChunkId;
@@ -118,6 +120,7 @@ public final class ChunkNode implements ChunkService {
       MasterCalls masters,
       ChunkStore store,
       BucketClient buckets,
+      KeyService keys,
       FragmentClient fragmentClient,
       IntFunction<Committer> committers,
       NodeSettings settings,
@@ -161,12 +164,13 @@ public final class ChunkNode implements ChunkService {
     this.commands =
         new ReplicaCommandExecutor(
             control, leader, store, engine::drop, copier, reclaimer::schedule);
+    Keyring keyring = new Keyring(store.cluster(), keys, clock);
     this.images =
         new ImageReads(
             host,
             control,
             leader,
-            store.cluster(),
+            keyring,
             store.store(),
             engine,
             buckets,
@@ -174,7 +178,8 @@ public final class ChunkNode implements ChunkService {
             settings.tiers(),
             chunk -> reportDamage(chunk, store.store()));
     this.tierTasks =
-        new TierTasks(host, control, store, engine, buckets, calls, fragments, settings.tiers());
+        new TierTasks(
+            host, control, store, engine, buckets, calls, fragments, keyring, settings.tiers());
   }
 
   private void reportDamage(ChunkId chunk, StoreId holder) {
@@ -213,6 +218,8 @@ public final class ChunkNode implements ChunkService {
       tierTasks.handle(task, answer);
     } else if (request instanceof ChunkRequest.ListTierCredentials) {
       tierTasks.listCredentials(answer);
+    } else if (request instanceof ChunkRequest.ProbeKey probe) {
+      tierTasks.probe(probe, answer);
     } else if (request instanceof ChunkRequest.Prefetch prefetch) {
       images.prefetch(prefetch);
       answer.accept(new ChunkReply.Done());

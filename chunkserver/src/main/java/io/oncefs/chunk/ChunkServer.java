@@ -10,6 +10,7 @@ import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.chunk.tier.FragmentClient;
+import io.oncefs.chunk.tier.KeyService;
 import io.oncefs.common.DescriptorBudget;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.rpc.ChunkService;
@@ -59,6 +60,7 @@ public final class ChunkServer implements AutoCloseable {
       Credentials credentials,
       ChunkStore store,
       BucketClient buckets,
+      KeyService imageKeys,
       RealHost host,
       Consumer<String> onRejected)
       throws IOException {
@@ -75,6 +77,7 @@ public final class ChunkServer implements AutoCloseable {
             masterCalls,
             store,
             buckets,
+            imageKeys,
             FragmentClient.over(chunkCalls),
             shard -> new DiskCommitter(host.newLoop("disk-" + shard), store),
             config.node(),
@@ -141,12 +144,17 @@ public final class ChunkServer implements AutoCloseable {
    *     remedy
    */
   public static ChunkServer start(
-      ChunkConfig config, BucketClient buckets, FaultHandler faults, Consumer<String> onRejected)
+      ChunkConfig config,
+      BucketClient buckets,
+      KeyService imageKeys,
+      FaultHandler faults,
+      Consumer<String> onRejected)
       throws IOException {
     Credentials credentials = Credentials.forServer(config.tls(), CallContext.Role.CHUNKSERVER);
     ChunkStore store = provider(config.storeKind()).open(config.directory(), config.store());
     ChunkServer server =
-        new ChunkServer(config, credentials, store, buckets, new RealHost(faults), onRejected);
+        new ChunkServer(
+            config, credentials, store, buckets, imageKeys, new RealHost(faults), onRejected);
     try {
       server.node.start();
     } catch (RuntimeException failed) {

@@ -12,6 +12,7 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.chunk.tier.MemoryBucket;
+import io.oncefs.chunk.tier.MemoryKeys;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Generation;
@@ -71,6 +72,7 @@ class RefusedServerTest {
             (master, request, timeoutNanos, listener) -> onRequest(request, listener),
             opened,
             new MemoryBucket(),
+            new MemoryKeys(),
             (holder, read) -> {
               throw new AssertionError("there are no fragments");
             },

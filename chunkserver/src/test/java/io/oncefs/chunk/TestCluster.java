@@ -12,6 +12,7 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.chunk.tier.MemoryBucket;
+import io.oncefs.chunk.tier.MemoryKeys;
 import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.FileId;
@@ -160,6 +161,7 @@ final class TestCluster {
               network.masterCallsOf(address),
               store,
               new MemoryBucket(),
+              new MemoryKeys(),
               (holder, read) -> {
                 throw new AssertionError("there are no fragments");
               },

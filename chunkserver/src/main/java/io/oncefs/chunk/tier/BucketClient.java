@@ -85,6 +85,25 @@ public interface BucketClient {
     /** Returns some bytes, at least one, from an offset below the length. */
     Slice read(long offset) throws IOException;
 
+    /**
+     * Like {@link #read(long)}, for a caller that needs only this many bytes. It may return more.
+     */
+    default Slice read(long offset, int needed) throws IOException {
+      return read(offset);
+    }
+
+    /** Returns exactly this range, with zeros beyond the end. */
+    default Slice readPadded(long offset, int count) throws IOException {
+      byte[] bytes = new byte[count];
+      for (int done = 0; done < count && offset + done < length(); ) {
+        Slice piece = read(offset + done, count - done);
+        int used = Math.min(piece.length(), count - done);
+        piece.slice(0, used).copyTo(bytes, done);
+        done += used;
+      }
+      return Slice.of(bytes);
+    }
+
     /** Returns content that is in memory. */
     static Content of(Slice bytes) {
       return new Content() {

@@ -4,6 +4,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.tier.FrameIndex;
 import io.oncefs.protocol.tier.ImageFooter;
 import io.oncefs.protocol.tier.ImageId;
 import java.nio.ByteBuffer;
@@ -14,12 +15,24 @@ import java.nio.ByteBuffer;
  * <pre>
  * image   := payload page* firstBatch writers footer trailer
  * trailer := footerLength:int32 footerCrc32c:int32 version:int32 "OnceFSim"
+ * framed  := frame* index trailer
  * </pre>
  */
 final class ImageFormat {
-  static final int VERSION = 1;
+  /** The version of an image that begins with the chunk's bytes. */
+  static final int PLAIN = 1;
+
+  /** The version of an image whose frames hold a plain one, compressed or encrypted. */
+  static final int FRAMED = 2;
+
   static final int TRAILER_BYTES = 20;
   private static final long MAGIC = 0x4F6E_6365_4653_696DL;
+
+  /** Enough for 20 GiB in frames of the usual size. */
+  private static final int INDEX_BYTES_MAX = 256 << 10;
+
+  /** What a trailer says about the footer or the index before it. */
+  record Trailer(int version, ImageFooter.Section section) {}
 
   private ImageFormat() {}
 
@@ -32,31 +45,40 @@ final class ImageFormat {
     return directory(cluster) + id.name();
   }
 
-  static Slice trailer(Slice footer) {
+  /** Returns where each frame starts, followed by where the index does. */
+  static long[] offsetsOf(FrameIndex index) {
+    long[] offsets = new long[index.lengths().size() + 1];
+    for (int frame = 1; frame < offsets.length; frame++) {
+      offsets[frame] = offsets[frame - 1] + FrameCipher.storedLength(index, frame - 1);
+    }
+    return offsets;
+  }
+
+  static Slice trailer(Slice footer, int version) {
     return Slice.of(
         ByteBuffer.allocate(TRAILER_BYTES)
             .putInt(footer.length())
             .putInt(footer.crc32c())
-            .putInt(VERSION)
+            .putInt(version)
             .putLong(MAGIC)
             .array());
   }
 
-  /** Returns the section of the footer that a trailer describes. */
-  static ImageFooter.Section footer(ImageLocation image, Slice trailer) throws ImageDamaged {
+  /** Reads the trailer that ends at an offset. */
+  static Trailer readTrailer(ImageLocation image, long end, Slice trailer) throws ImageDamaged {
     ByteBuffer fields = trailer.buffer();
     int length = fields.getInt();
     int crc32c = fields.getInt();
     int version = fields.getInt();
-    long offset = image.bytes() - TRAILER_BYTES - length;
+    long offset = end - TRAILER_BYTES - length;
     if (fields.getLong() != MAGIC
         || length < 1
-        || length > Limits.MESSAGE_BYTES_MAX
+        || length > (version == FRAMED ? INDEX_BYTES_MAX : Limits.MESSAGE_BYTES_MAX)
         || offset < 0) {
       throw new ImageDamaged(image, "has a damaged trailer");
-    } else if (version != VERSION) {
+    } else if (version != PLAIN && version != FRAMED) {
       throw new ImageDamaged(image, "has the unknown format " + version);
     }
-    return new ImageFooter.Section(offset, length, crc32c);
+    return new Trailer(version, new ImageFooter.Section(offset, length, crc32c));
   }
 }

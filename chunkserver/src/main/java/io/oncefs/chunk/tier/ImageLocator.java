@@ -7,6 +7,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,9 +29,18 @@ final class ImageLocator {
 
   private static final long DOUBT_NANOS = 1_000_000_000L;
 
+  /**
+   * An older location is looked up again, so that the cached bytes of a plain image do not outlast
+   * the key of the image that has replaced it.
+   */
+  private static final long FRESH_NANOS = 10_000_000_000L;
+
+  private record Answer(ImageLocation image, long nanos) {}
+
+  private final Clock clock;
   private final EventLoop loop;
   private final LeaderClient leader;
-  private final Cache<ChunkId, ImageLocation> known =
+  private final Cache<ChunkId, Answer> known =
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(CACHED_MAX).build();
 
   /** The callers who wait for each lookup. Used on the loop. */
@@ -39,17 +49,18 @@ final class ImageLocator {
   /** The chunks that are about to be forgotten. Used on the loop. */
   private final Set<ChunkId> doubted = new HashSet<>();
 
-  ImageLocator(EventLoop loop, LeaderClient leader) {
+  ImageLocator(Clock clock, EventLoop loop, LeaderClient leader) {
+    this.clock = clock;
     this.loop = loop;
     this.leader = leader;
   }
 
   /**
    * Answers with the location, or with null if the chunk has no image or the masters do not answer
-   * in time.
+   * in time and no earlier answer is left.
    */
   void locate(ChunkId chunk, Consumer<@Nullable ImageLocation> answer) {
-    ImageLocation cached = known.getIfPresent(chunk);
+    ImageLocation cached = known(chunk);
     if (cached != null) {
       answer.accept(cached);
     } else {
@@ -57,15 +68,26 @@ final class ImageLocator {
     }
   }
 
-  /** Returns the remembered location, or null. */
+  /** Returns a recent location, or null. */
   @Nullable ImageLocation known(ChunkId chunk) {
-    return known.getIfPresent(chunk);
+    Answer last = known.getIfPresent(chunk);
+    return last == null || clock.nanos() - last.nanos() >= FRESH_NANOS ? null : last.image();
+  }
+
+  /** Lets reads go on with the last location, if there is one, while the masters do not answer. */
+  private @Nullable ImageLocation renewLast(ChunkId chunk) {
+    Answer last = known.getIfPresent(chunk);
+    if (last == null) {
+      return null;
+    }
+    known.put(chunk, new Answer(last.image(), clock.nanos()));
+    return last.image();
   }
 
   private void lookUp(ChunkId chunk, Consumer<@Nullable ImageLocation> answer) {
     if (!lookups.containsKey(chunk)) {
       if (lookups.size() >= LOOKUPS_MAX) {
-        answer.accept(null);
+        answer.accept(renewLast(chunk));
         return;
       }
       lookups.put(chunk, new ArrayList<>());
@@ -77,7 +99,7 @@ final class ImageLocator {
         WAIT_NANOS,
         () -> {
           if (waiting.remove(answer)) {
-            answer.accept(null);
+            answer.accept(renewLast(chunk));
           }
         });
   }
@@ -85,7 +107,12 @@ final class ImageLocator {
   private void onReply(ChunkId chunk, MasterReply reply) {
     ImageLocation image = reply instanceof MasterReply.Image found ? found.location() : null;
     if (image != null) {
-      known.put(chunk, image);
+      known.put(chunk, new Answer(image, clock.nanos()));
+    } else if (reply instanceof MasterReply.Failed failed
+        && failed.code() == MasterReply.Failed.Code.NOT_FOUND) {
+      forget(chunk);
+    } else {
+      image = renewLast(chunk);
     }
     List<Consumer<@Nullable ImageLocation>> waiting = Objects.requireNonNull(lookups.remove(chunk));
     while (!waiting.isEmpty()) {

@@ -23,30 +23,42 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads one image. It checks every section against its checksum before it uses it. */
 final class ImageReader {
-  /**
-   * The first download takes this much from the end of the image, which usually includes the
-   * footer.
-   */
-  private static final int TAIL_BYTES = 32 << 10;
-
   private final ImageLocation image;
   private final Source source;
   private final ImageCache cache;
   private final ImageFooter footer;
+  private final @Nullable FrameReader frames;
 
   /** Downloads ranges of the image, as {@link BucketClient#get} does. */
   interface Source {
     Slice get(long offset, int length) throws IOException;
+
+    /** Returns a block of the chunk's bytes if it was read in advance, and otherwise null. */
+    default @Nullable Slice prefetched(long offset, int length) {
+      return null;
+    }
   }
 
-  ImageReader(ImageLocation image, Source source, ImageCache cache) throws IOException {
+  /**
+   * Opens an image. Even the cached parts of an encrypted one need its key.
+   *
+   * @param keyring null to accept only format 1
+   */
+  ImageReader(ImageLocation image, Source source, ImageCache cache, @Nullable Keyring keyring)
+      throws IOException {
     this.image = image;
     this.source = source;
     this.cache = cache;
-    this.footer = cache.footer(image, this::readFooter);
+    ImageIndex index = cache.index(image, () -> ImageIndex.read(image, source, keyring));
+    this.footer = index.footer();
+    this.frames = index.frames();
+    if (frames != null) {
+      frames.unlock();
+    }
   }
 
   /**
@@ -54,7 +66,8 @@ final class ImageReader {
    *
    * @param throttle waits until this many bytes may be transferred
    */
-  static ImageReader uncached(ImageLocation image, Source source, IntConsumer throttle)
+  static ImageReader uncached(
+      ImageLocation image, Source source, IntConsumer throttle, @Nullable Keyring keyring)
       throws IOException {
     return new ImageReader(
         image,
@@ -62,36 +75,25 @@ final class ImageReader {
           throttle.accept(length);
           return source.get(offset, length);
         },
-        new ImageCache(2L * Limits.READ_BYTES_MAX));
+        new ImageCache(2L * Limits.READ_BYTES_MAX),
+        keyring);
   }
 
-  private ImageFooter readFooter() throws IOException {
-    if (image.bytes() < ImageFormat.TRAILER_BYTES) {
-      throw new ImageDamaged(image, "is too short");
-    }
-    long tailOffset = Math.max(0, image.bytes() - TAIL_BYTES);
-    Slice tail = range(tailOffset, (int) (image.bytes() - tailOffset));
-    Section section =
-        ImageFormat.footer(
-            image,
-            tail.slice(tail.length() - ImageFormat.TRAILER_BYTES, ImageFormat.TRAILER_BYTES));
-    Slice bytes =
-        section.offset() < tailOffset
-            ? read(section)
-            : checked(section, tail.slice((int) (section.offset() - tailOffset), section.length()));
-    ImageFooter found = decode(ImageCodec::readFooter, bytes);
-    boolean sealKnown = !image.sealedAt().equals(Position.ZERO);
-    if (!found.chunk().equals(image.id().chunk())
-        || (sealKnown && !found.sealedAt().equals(image.sealedAt()))) {
-      throw new ImageDamaged(
-          image,
-          "holds "
-              + found.chunk()
-              + " up to "
-              + found.sealedAt()
-              + ", which is not the logged seal");
-    }
-    return found;
+  /**
+   * Returns a source of consecutive blocks of the chunk's bytes, or null if they are stored as they
+   * are.
+   */
+  PrefetchedBlocks.@Nullable Source decodedBlocks() {
+    FrameReader reader = frames;
+    return reader == null
+        ? null
+        : (offset, length, blockBytes, receiver) -> {
+          Source downloaded = reader.download(source, offset, length);
+          for (int done = 0; done < length; done += blockBytes) {
+            receiver.accept(
+                offset + done, downloaded.get(offset + done, Math.min(blockBytes, length - done)));
+          }
+        };
   }
 
   Position sealedAt() {
@@ -115,7 +117,7 @@ final class ImageReader {
   }
 
   WriterTable writers() throws IOException {
-    return decode(ImageCodec::readWriters, read(footer.writers()));
+    return decode(image, ImageCodec::readWriters, read(footer.writers()));
   }
 
   /** Searches the pages whose ranges include one of the sequence numbers. */
@@ -143,7 +145,9 @@ final class ImageReader {
   Batches batches(long fromLsn, int maxBytes) throws IOException {
     if (fromLsn == 0) {
       return new Batches(
-          Position.ZERO, decode(ImageCodec::readFirstBatch, read(footer.firstBatch())), List.of());
+          Position.ZERO,
+          decode(image, ImageCodec::readFirstBatch, read(footer.firstBatch())),
+          List.of());
     }
     int index = pageOf(fromLsn);
     List<Batch> batches = new ArrayList<>();
@@ -199,7 +203,7 @@ final class ImageReader {
   }
 
   private List<List<IdempotencyRecord>> records(Page page) throws IOException {
-    return decode(ImageCodec::readPage, read(page.section()));
+    return decode(image, ImageCodec::readPage, read(page.section()));
   }
 
   private Slice payloadOf(long offset, int length) throws IOException {
@@ -219,10 +223,24 @@ final class ImageReader {
     return section.length() == 0
         ? Slice.EMPTY
         : cache.section(
-            image, section, () -> checked(section, range(section.offset(), section.length())));
+            image,
+            section,
+            () -> checked(image, section, range(section.offset(), section.length())));
   }
 
   private Slice range(long offset, int length) throws IOException {
+    Slice early = source.prefetched(offset, length);
+    return early != null
+        ? early
+        : exactly(
+            image,
+            frames == null ? source : frames.download(source, offset, length),
+            offset,
+            length);
+  }
+
+  static Slice exactly(ImageLocation image, Source source, long offset, int length)
+      throws IOException {
     Slice bytes = source.get(offset, length);
     if (bytes.length() != length) {
       throw new ImageDamaged(image, "is missing or too short");
@@ -230,18 +248,18 @@ final class ImageReader {
     return bytes;
   }
 
-  private Slice checked(Section section, Slice bytes) throws ImageDamaged {
+  static Slice checked(ImageLocation image, Section section, Slice bytes) throws ImageDamaged {
     if (bytes.crc32c() != section.crc32c()) {
       throw new ImageDamaged(image, "does not match its checksum at offset " + section.offset());
     }
     return bytes;
   }
 
-  private interface Decoder<T> {
+  interface Decoder<T> {
     T decode(Slice bytes) throws MalformedMessage;
   }
 
-  private <T> T decode(Decoder<T> decoder, Slice bytes) throws ImageDamaged {
+  static <T> T decode(ImageLocation image, Decoder<T> decoder, Slice bytes) throws ImageDamaged {
     try {
       return decoder.decode(bytes);
     } catch (MalformedMessage malformed) {

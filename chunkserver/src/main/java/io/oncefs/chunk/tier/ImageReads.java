@@ -3,7 +3,6 @@ package io.oncefs.chunk.tier;
 import io.oncefs.chunk.engine.Engine;
 import io.oncefs.chunk.maintenance.LeaderClient;
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.ClusterId;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
@@ -18,12 +17,10 @@ import io.oncefs.protocol.ChunkRequest.Prefetch;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.rpc.ReadAnswer;
-import io.oncefs.protocol.tier.ImageFooter.Section;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.Timer;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +39,7 @@ public final class ImageReads {
    */
   private static final long ANSWER_NANOS = 1_500_000_000L;
 
-  private final ClusterId cluster;
+  private final Keyring keyring;
   private final StoreId store;
   private final Engine engine;
   private final BucketClient buckets;
@@ -62,20 +59,20 @@ public final class ImageReads {
       Host host,
       EventLoop loop,
       LeaderClient leader,
-      ClusterId cluster,
+      Keyring keyring,
       StoreId store,
       Engine engine,
       BucketClient buckets,
       FragmentReads fragments,
       TierSettings settings,
       Consumer<ChunkId> onDamage) {
-    this.cluster = cluster;
+    this.keyring = keyring;
     this.store = store;
     this.engine = engine;
     this.buckets = buckets;
     this.fragments = fragments;
     this.loop = loop;
-    this.locator = new ImageLocator(loop, leader);
+    this.locator = new ImageLocator(host.clock(), loop, leader);
     this.cache = new ImageCache(settings.cacheBytes() - settings.prefetchBytes());
     this.prefetched = new PrefetchedBlocks(host.clock(), settings.prefetchBytes());
     this.workers = new Workers(host, "tier-reader", THREADS, QUEUED_MAX);
@@ -182,28 +179,35 @@ public final class ImageReads {
     if (image.tier().isCode()) {
       return;
     }
-    String key = ImageFormat.key(cluster, image.id());
+    String key = ImageFormat.key(keyring.cluster(), image.id());
     try {
-      List<Section> blocks =
-          new ImageReader(image, bucketSource(image), cache)
-              .blocksOf(request.offset(), request.length());
+      ImageReader reader = new ImageReader(image, bucketSource(image), cache, keyring);
+      PrefetchedBlocks.Source decoded = reader.decodedBlocks();
       prefetched.download(
           image.id(),
-          blocks,
+          reader.blocksOf(request.offset(), request.length()),
           block -> cache.has(image, block),
-          (offset, length, blockBytes, receiver) ->
-              buckets.getBlocks(image.tier(), key, offset, length, blockBytes, receiver));
+          decoded != null
+              ? decoded
+              : (offset, length, blockBytes, receiver) ->
+                  buckets.getBlocks(image.tier(), key, offset, length, blockBytes, receiver));
     } catch (IOException failed) {
       // The reads that follow try again, and report the failure.
     }
   }
 
   private ImageReader.Source bucketSource(ImageLocation image) {
-    return (offset, length) -> {
-      Slice early = prefetched.take(image.id(), offset, length);
-      return early != null
-          ? early
-          : buckets.get(image.tier(), ImageFormat.key(cluster, image.id()), offset, length);
+    return new ImageReader.Source() {
+      @Override
+      public Slice get(long offset, int length) throws IOException {
+        return buckets.get(
+            image.tier(), ImageFormat.key(keyring.cluster(), image.id()), offset, length);
+      }
+
+      @Override
+      public @Nullable Slice prefetched(long offset, int length) {
+        return prefetched.take(image.id(), offset, length);
+      }
     };
   }
 
@@ -283,11 +287,12 @@ public final class ImageReads {
       StripeReader stripe = image.tier().isCode() ? new StripeReader(image, fragments) : null;
       ImageReader.Source source = stripe != null ? stripe : bucketSource(image);
       try {
-        reply(serve(new ImageReader(image, source, cache)));
+        reply(serve(new ImageReader(image, source, cache, keyring)));
         if (stripe != null && stripe.isDegraded()) {
           locator.forgetSoon(request.chunk());
         }
       } catch (ImageDamaged damaged) {
+        cache.forget(image);
         locator.forget(request.chunk());
         locator.locate(request.chunk(), current -> onDamaged(damaged, current));
       } catch (IOException failed) {

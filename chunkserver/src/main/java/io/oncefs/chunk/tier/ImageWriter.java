@@ -72,7 +72,7 @@ final class ImageWriter implements BucketClient.Content {
         ImageCodec.writeFooter(
             new ImageFooter(chunk, end, blockBytes, blockCrcs, pages, first, writers));
     add(footer);
-    add(ImageFormat.trailer(footer));
+    add(ImageFormat.trailer(footer, ImageFormat.PLAIN));
   }
 
   private @Nullable StoredReplica sealedReplica(ChunkStore store) throws ReadFailed, StoreDamaged {
@@ -170,19 +170,8 @@ final class ImageWriter implements BucketClient.Content {
     return read(offset, blockBytes);
   }
 
-  /** Returns exactly this range, with zeros beyond the end of the image. */
-  Slice readPadded(long offset, int count) throws IOException {
-    byte[] bytes = new byte[count];
-    for (int done = 0; done < count && offset + done < length; ) {
-      Slice piece = read(offset + done, count - done);
-      int used = Math.min(piece.length(), count - done);
-      piece.slice(0, used).copyTo(bytes, done);
-      done += used;
-    }
-    return Slice.of(bytes);
-  }
-
-  private Slice read(long offset, int payloadMax) throws IOException {
+  @Override
+  public Slice read(long offset, int payloadMax) throws IOException {
     Map.Entry<Long, Part> part = parts.floorEntry(offset);
     if (part != null) {
       return BucketClient.Content.of(part.getValue().bytes()).read(offset - part.getKey());

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a read of an erasure-coded chunk into a read of a data fragment on this server. An image
- * begins with the chunk's bytes, and its data fragments are consecutive parts of it. The fragment's
- * own checksums protect the bytes, as a replica's do.
+ * Turns a read of an erasure-coded chunk into a read of a data fragment on this server. A plain
+ * image begins with the chunk's bytes, and its data fragments are consecutive parts of it. The
+ * fragment's own checksums protect the bytes, as a replica's do.
  *
  * @param request the read of the fragment
  * @param chunkLength the length of the coded chunk
@@ -23,6 +23,9 @@ record OwnFragmentRead(Read request, long chunkLength) {
   /** Returns null unless this store holds a valid fragment with the first requested byte. */
   static @Nullable OwnFragmentRead of(ImageLocation image, StoreId store, Read read) {
     long chunkLength = image.sealedAt().length();
+    if (!image.encoding().isPlain()) {
+      return null;
+    }
     if (image.fragments().isEmpty() || read.offset() >= chunkLength || read.max() < 1) {
       return null;
     }

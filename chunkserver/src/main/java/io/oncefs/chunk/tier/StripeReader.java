@@ -211,7 +211,13 @@ final class StripeReader implements ImageReader.Source {
       throw new IOException(fragment.id() + " ends before " + at);
     }
     Slice cell = read(index, at.length(), fragment.cellBytesAt(at.length()));
-    if (index < code.data() && image.fragments().get(index).sealedAt().equals(Position.ZERO)) {
+    boolean lacksDigest = image.fragments().get(index).sealedAt().equals(Position.ZERO);
+    if (lacksDigest && !image.encoding().isPlain()) {
+      // The checksums of the blocks do not apply to frames.
+      if (!cell.equals(read(index, at.length(), cell.length()))) {
+        throw new IOException(fragment.id() + " was decoded wrongly at " + at);
+      }
+    } else if (lacksDigest && index < code.data()) {
       compareWithBlocks(index * fragmentBytes + at.length(), cell);
     }
     return fragment.frame(at, cell, holder);
@@ -222,7 +228,7 @@ final class StripeReader implements ImageReader.Source {
    * digest can check a fragment that restored masters never saw.
    */
   private void compareWithBlocks(long offset, Slice cell) throws IOException {
-    ImageReader checked = ImageReader.uncached(image, this, bytes -> {});
+    ImageReader checked = ImageReader.uncached(image, this, bytes -> {}, null);
     for (int done = 0; done < cell.length() && offset + done < checked.sealedAt().length(); ) {
       Slice expected = checked.payload(offset + done, cell.length() - done);
       if (!expected.equals(cell.slice(done, expected.length()))) {

@@ -29,7 +29,7 @@ public final class StripeRebuilder implements FragmentRebuilder {
   private final Workers workers;
 
   public StripeRebuilder(Host host, EventLoop loop, LeaderClient leader, FragmentReads reads) {
-    this.locator = new ImageLocator(loop, leader);
+    this.locator = new ImageLocator(host.clock(), loop, leader);
     this.reads = reads;
     this.workers = new Workers(host, "fragment-rebuilder", THREADS, QUEUED_MAX);
   }

@@ -25,11 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class StripeTasks {
   private static final long STORE_NANOS = 20_000_000_000L;
 
-  private final LocalReplicas replicas;
+  private final ImageEncoder encoder;
   private final ChunkCalls calls;
   private final FragmentReads reads;
   private final IntConsumer throttle;
-  private final int blockBytes;
 
   /** Continues a task after it has waited for other servers. */
   interface Progress {
@@ -42,17 +41,11 @@ final class StripeTasks {
   /**
    * @param throttle waits until this many bytes may be transferred
    */
-  StripeTasks(
-      LocalReplicas replicas,
-      ChunkCalls calls,
-      FragmentReads reads,
-      IntConsumer throttle,
-      int blockBytes) {
-    this.replicas = replicas;
+  StripeTasks(ImageEncoder encoder, ChunkCalls calls, FragmentReads reads, IntConsumer throttle) {
+    this.encoder = encoder;
     this.calls = calls;
     this.reads = reads;
     this.throttle = throttle;
-    this.blockBytes = blockBytes;
   }
 
   void run(StripeTask task, Progress progress) throws IOException {
@@ -66,8 +59,7 @@ final class StripeTasks {
       progress.finish(new Refused(Refused.Code.INVALID, 0, "each new fragment needs one store"));
     } else {
       storeNext(
-          new StripeWriter(
-              new ImageWriter(replicas, task.chunk(), image.sealedAt(), blockBytes), image),
+          new StripeWriter(encoder.encode(image.id(), image.sealedAt(), image.encoding()), image),
           progress);
     }
   }
@@ -116,12 +108,12 @@ final class StripeTasks {
       throttle.accept(image.fragments().size() * first.cellBytesAt(offset));
       stripe.verifyParity(offset, first.cellBytesAt(offset));
     }
-    ImageReader.uncached(image, stripe::getStored, throttle).verify();
+    ImageReader.uncached(image, stripe::getStored, throttle, encoder.keyring()).verify();
   }
 
   private ImageLocation recover(ImageLocation image) throws IOException {
     StripeReader stripe = new StripeReader(image, reads);
-    ImageReader.uncached(image, stripe, throttle).verify();
+    ImageReader.uncached(image, stripe, throttle, encoder.keyring()).verify();
     // A fragment's digest does not depend on its holder.
     ReplicaLocation anyHolder =
         image.fragments().stream()

@@ -19,18 +19,23 @@ import java.util.stream.IntStream;
 
 /** Cuts an image into fragments and computes their parity, one cell of each fragment at a time. */
 final class StripeWriter {
-  private final ImageWriter content;
+  private final BucketClient.Content content;
   private final ImageLocation image;
   private final List<Position> positions;
 
   /**
    * @param plan names the store of each fragment
    */
-  StripeWriter(ImageWriter content, ImageLocation plan) {
+  StripeWriter(BucketClient.Content content, ImageLocation plan) {
     this.content = content;
     this.image =
         new ImageLocation(
-            plan.tier(), plan.id(), plan.sealedAt(), content.length(), plan.fragments());
+            plan.tier(),
+            plan.id(),
+            plan.sealedAt(),
+            content.length(),
+            plan.fragments(),
+            plan.encoding());
     this.positions = new ArrayList<>(Collections.nCopies(plan.fragments().size(), Position.ZERO));
   }
 

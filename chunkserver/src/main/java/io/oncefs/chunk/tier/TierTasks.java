@@ -51,7 +51,8 @@ public final class TierTasks {
   private final BucketClient buckets;
   private final Engine engine;
   private final EventLoop loop;
-  private final TierSettings settings;
+  private final Keyring keyring;
+  private final ImageEncoder encoder;
   private final LocalReplicas replicas;
   private final FragmentReads fragments;
   private final StripeTasks stripes;
@@ -61,6 +62,7 @@ public final class TierTasks {
   private final Workers transfers;
 
   private final Workers others;
+  private final Workers keyProbes;
 
   /** Used on the loop. */
   private final Map<TierTask, Running> running = new HashMap<>();
@@ -83,19 +85,21 @@ public final class TierTasks {
       BucketClient buckets,
       ChunkCalls calls,
       FragmentReads fragments,
+      Keyring keyring,
       TierSettings settings) {
     this.cluster = store.cluster();
     this.bucketTasks = new BucketTasks(cluster, store.store(), buckets);
     this.buckets = buckets;
     this.engine = engine;
     this.loop = loop;
-    this.settings = settings;
+    this.keyring = keyring;
     this.replicas = new LocalReplicas(store);
     this.fragments = fragments;
-    this.stripes =
-        new StripeTasks(replicas, calls, fragments, buckets::throttle, settings.blockBytes());
+    this.encoder = new ImageEncoder(replicas, keyring, settings.blockBytes());
+    this.stripes = new StripeTasks(encoder, calls, fragments, buckets::throttle);
     this.transfers = new Workers(host, "tier-transfer", THREADS, QUEUED_MAX);
     this.others = new Workers(host, "tier-task", THREADS, QUEUED_MAX);
+    this.keyProbes = new Workers(host, "key-probe", THREADS, QUEUED_MAX);
   }
 
   public void handle(TierTask task, Consumer<ChunkReply> answer) {
@@ -142,6 +146,34 @@ public final class TierTasks {
     }
   }
 
+  /** Answers {@link ChunkRequest.ProbeKey}. */
+  public void probe(ChunkRequest.ProbeKey probe, Consumer<ChunkReply> answer) {
+    if (!keyProbes.submit(() -> answer.accept(tryKey(probe)))) {
+      answer.accept(TOO_MANY_TASKS);
+    }
+  }
+
+  private ChunkReply tryKey(ChunkRequest.ProbeKey probe) {
+    try {
+      if (!probe.check().isEmpty()) {
+        keyring.service().unwrap(probe.key(), probe.check());
+      }
+      if (probe.encrypts()) {
+        keyring.service().generate(probe.key());
+      }
+      return new ChunkReply.Done();
+    } catch (KeyService.KeyUnavailable missing) {
+      return refusal(missing);
+    }
+  }
+
+  private static Refused refusal(IOException failed) {
+    return new Refused(
+        Code.UNAVAILABLE,
+        failed instanceof KeyService.KeyUnavailable ? TierTask.KEY_FAILED : TierTask.BUCKET_FAILED,
+        String.valueOf(failed.getMessage()));
+  }
+
   private void submit(TierTask task, Work work) {
     boolean transfer =
         task instanceof UploadImage
@@ -161,12 +193,7 @@ public final class TierTasks {
                     finish(
                         task, new Refused(Code.CORRUPT, 0, String.valueOf(damaged.getMessage())));
                   } catch (IOException failed) {
-                    finish(
-                        task,
-                        new Refused(
-                            Code.UNAVAILABLE,
-                            TierTask.BUCKET_FAILED,
-                            String.valueOf(failed.getMessage())));
+                    finish(task, refusal(failed));
                   }
                 });
     if (!accepted) {
@@ -217,12 +244,16 @@ public final class TierTasks {
     }
     ChunkReply result = new ChunkReply.Done();
     if (task instanceof UploadImage upload) {
-      ImageWriter image =
-          new ImageWriter(replicas, upload.chunk(), upload.sealedAt(), settings.blockBytes());
+      BucketClient.Content image =
+          encoder.encode(upload.id(), upload.sealedAt(), upload.encoding());
       buckets.put(task.tier(), ImageFormat.key(cluster, upload.id()), image);
       result = new Images(List.of(new StoredImage(upload.id(), image.length())), "");
     } else if (task instanceof VerifyImage verify) {
       result = verify(verify.image());
+    } else if (task instanceof ChunkRequest.DescribeImage describe) {
+      result =
+          new ChunkReply.Encoding(
+              ImageIndex.describe(describe.image(), sourceOf(describe.image()), keyring));
     } else if (task instanceof ListImages list) {
       result = bucketTasks.list(list);
     } else if (task instanceof DeleteImages delete) {
@@ -246,13 +277,14 @@ public final class TierTasks {
   }
 
   private ImageReader open(ImageLocation image) throws IOException {
+    return ImageReader.uncached(image, sourceOf(image), buckets::throttle, keyring);
+  }
+
+  private ImageReader.Source sourceOf(ImageLocation image) {
     String key = ImageFormat.key(cluster, image.id());
-    return ImageReader.uncached(
-        image,
-        image.tier().isCode()
-            ? new StripeReader(image, fragments)
-            : (offset, length) -> buckets.get(image.tier(), key, offset, length),
-        buckets::throttle);
+    return image.tier().isCode()
+        ? new StripeReader(image, fragments)
+        : (offset, length) -> buckets.get(image.tier(), key, offset, length);
   }
 
   private void beginRecall(RecallImage task, ImageReader reader, ChunkReply local) {
@@ -296,5 +328,6 @@ public final class TierTasks {
     replicas.close();
     transfers.close();
     others.close();
+    keyProbes.close();
   }
 }

@@ -1,7 +1,9 @@
 package io.oncefs.chunk.tier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkStore;
@@ -25,7 +27,9 @@ import io.oncefs.protocol.FragmentLocation;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -57,6 +61,12 @@ class StripeTest {
   private final byte[] payload = new byte[20_011];
   private final Map<ChunkId, ByteArrayOutputStream> stored = new HashMap<>();
   private final Set<ChunkId> reported = new HashSet<>();
+  private final Keyring keyring =
+      new Keyring(
+          new ClusterId(new Id128(1, 1)),
+          new MemoryKeys(),
+          new RealHost(new HaltOnFault()).clock());
+  private ImageEncoding encoding = ImageEncoding.PLAIN;
   private ImageLocation image;
 
   /** The fragment whose holder never answers, or -1. */
@@ -97,9 +107,15 @@ class StripeTest {
             .toList();
     StripeWriter writer =
         new StripeWriter(
-            new ImageWriter(new LocalReplicas(store), CHUNK, chunk.end(), 3_000),
+            new ImageEncoder(new LocalReplicas(store), keyring, 3_000)
+                .encode(new ImageId(CHUNK, FIRST_FRAGMENT), chunk.end(), encoding),
             new ImageLocation(
-                Tier.of(code, 1), new ImageId(CHUNK, FIRST_FRAGMENT), chunk.end(), 0, targets));
+                Tier.of(code, 1),
+                new ImageId(CHUNK, FIRST_FRAGMENT),
+                chunk.end(),
+                0,
+                targets,
+                encoding));
     do {
       for (StoreFragment each : writer.next()) {
         stored
@@ -170,7 +186,7 @@ class StripeTest {
     for (int lost : patterns(0, code.parity()).toArray()) {
       StripeReader reader = reader(lost, Loss.values()[random.nextInt(3)]);
       assertEquals(Slice.of(payload), reader.get(0, payload.length), "lost " + lost);
-      ImageReader.uncached(image, reader, bytes -> {}).verify();
+      ImageReader.uncached(image, reader, bytes -> {}, null).verify();
       for (int index = 0; index < code.fragments(); index++) {
         if ((lost >> index & 1) == 1) {
           assertEquals(
@@ -215,6 +231,28 @@ class StripeTest {
       fragment.reset();
       fragment.writeBytes(right);
     }
+  }
+
+  @Test
+  void anEncryptedStripeIsRebuiltWithoutItsKeyAndRefusesAChangedFragment() throws Exception {
+    encoding = ImageEncoding.of(true, new KeyVersion("logs", 1));
+    encode(new ErasureCode(3, 2));
+    assertNull(
+        OwnFragmentRead.of(image, holder(0).store(), new ChunkRequest.Read(CHUNK, 0, 9, 9, 0)));
+    assertEquals(image.fragments().get(0).sealedAt(), rebuild(reader(0b11, Loss.MISSING), 0));
+    ImageReader.uncached(image, reader(0b11, Loss.MISSING), bytes -> {}, keyring).verify();
+
+    // Its holder computes the checksum of the changed bytes.
+    ByteArrayOutputStream fragment = stored.get(image.fragment(0).id());
+    byte[] changed = fragment.toByteArray();
+    changed[5] ^= 1;
+    fragment.reset();
+    fragment.writeBytes(changed);
+    ImageDamaged refused =
+        assertThrows(
+            ImageDamaged.class,
+            () -> ImageReader.uncached(image, reader(0, null), bytes -> {}, keyring).payload(0, 9));
+    assertTrue(refused.getMessage().contains("authentication"), refused.getMessage());
   }
 
   private CompletableFuture<ChunkReply> never() {

@@ -11,8 +11,17 @@ import java.util.List;
  * @param servers the {@code host:port} of each chunkserver that has them, or that reads them from
  *     their tier
  * @param tier the {@linkplain StoragePolicy tier} that has them, or {@code "replicated"}
+ * @param storedBytes what one copy of them takes, after any compression. For a part of a chunk, it
+ *     is an estimate.
+ * @param key the name of the key that encrypts them in their tier, or an empty string
  */
-public record ChunkLocation(long offset, long length, List<String> servers, String tier) {
+public record ChunkLocation(
+    long offset, long length, List<String> servers, String tier, long storedBytes, String key) {
+  /** Creates the location of bytes that are stored as they are. */
+  public ChunkLocation(long offset, long length, List<String> servers, String tier) {
+    this(offset, length, servers, tier, length, "");
+  }
+
   /** Creates the location of replicated bytes. */
   public ChunkLocation(long offset, long length, List<String> servers) {
     this(offset, length, servers, Tier.REPLICATED);

@@ -704,12 +704,18 @@ public final class OnceFs implements AutoCloseable {
    * chunks move in the background, also out of a tier. A chunk that several files share follows the
    * warmest of them.
    *
-   * @throws InvalidArgument if the tier is not defined, or the age is negative
+   * @throws InvalidArgument if the tier or the key is not defined, or the age is negative
    * @throws NotFound if the path does not exist
    * @throws PermissionDenied if the caller is not an administrator
-   * @throws UpgradeRequired below feature level 5
+   * @throws UpgradeRequired below feature level 5, or 9 for compression and encryption
    */
   public void setStoragePolicy(String path, StoragePolicy policy) throws OnceFsException {
+    if ((policy.compress() || !policy.key().isEmpty())
+        && featureLevel() < FeatureLevel.V9.number()) {
+      throw new UpgradeRequired(
+          "compression and encryption need feature level 9; upgrade all servers, and run `oncefs"
+              + " feature-level raise`");
+    }
     try {
       properties.setPolicy(path, policy);
     } catch (InvalidArgument refused) {

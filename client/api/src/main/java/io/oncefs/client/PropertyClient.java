@@ -9,6 +9,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -163,9 +164,15 @@ final class PropertyClient {
     if (policy.after().isNegative() || policy.tier().length() > Tier.NAME_LENGTH_MAX) {
       throw new InvalidArgument(
           "a policy needs the name of a tier, and an age that is not negative");
+    } else if (!policy.key().isEmpty() && !KeyVersion.isName(policy.key())) {
+      throw new InvalidArgument(KeyVersion.NAME_RULE);
     }
     FileProperties.Policy checked =
-        new FileProperties.Policy(policy.tier(), TimeUnit.MILLISECONDS.convert(policy.after()));
+        new FileProperties.Policy(
+            policy.tier(),
+            TimeUnit.MILLISECONDS.convert(policy.after()),
+            policy.compress(),
+            policy.key());
     set(path, (request, at) -> new FileChange.SetPolicy(request, at, checked));
   }
 
@@ -176,6 +183,7 @@ final class PropertyClient {
   }
 
   private static StoragePolicy policyOf(FileProperties.Policy policy) {
-    return new StoragePolicy(policy.tier(), Duration.ofMillis(policy.afterMillis()));
+    return new StoragePolicy(
+        policy.tier(), Duration.ofMillis(policy.afterMillis()), policy.compress(), policy.key());
   }
 }

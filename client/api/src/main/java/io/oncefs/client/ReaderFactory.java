@@ -4,6 +4,7 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -56,12 +57,7 @@ final class ReaderFactory {
         long from = Math.max(each.start(), file.firstOffset());
         long to = each.isOpen() ? file.length() : Math.min(each.end(), file.length());
         if (from < end && to > Math.max(at, from)) {
-          locations.add(
-              new ChunkLocation(
-                  from,
-                  to - from,
-                  each.description().replicas().stream().map(ReplicaLocation::address).toList(),
-                  each.tier().isEmpty() ? Tier.REPLICATED : each.tier()));
+          locations.add(locationOf(each, from, to - from));
           at = to;
         }
       }
@@ -90,5 +86,22 @@ final class ReaderFactory {
       throw new IsADirectory(file.path() + " is a directory");
     }
     return ExceptionMapper.await(session.reader(NamespaceClient.fileId(file.id())));
+  }
+
+  private static ChunkLocation locationOf(ChunkInfo chunk, long offset, long length) {
+    List<String> servers =
+        chunk.description().replicas().stream().map(ReplicaLocation::address).toList();
+    String tier = chunk.tier().isEmpty() ? Tier.REPLICATED : chunk.tier();
+    ChunkInfo.Image image = chunk.image();
+    Position sealedAt = chunk.sealedAt();
+    return image == null || sealedAt == null
+        ? new ChunkLocation(offset, length, servers, tier)
+        : new ChunkLocation(
+            offset,
+            length,
+            servers,
+            tier,
+            Math.round((double) image.bytes() * length / sealedAt.length()),
+            image.encoding().keyName());
   }
 }

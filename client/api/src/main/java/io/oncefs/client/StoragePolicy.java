@@ -12,8 +12,11 @@ import java.util.Objects;
  * @param tier the name of a tier that an administrator has defined, an erasure code such as {@code
  *     "6+3"}, or {@code "replicated"}
  * @param after how long after its seal a chunk moves to the tier
+ * @param compress whether chunks are compressed there. It needs feature level 9.
+ * @param key the name of the key that encrypts chunks there, or an empty string. It needs feature
+ *     level 9.
  */
-public record StoragePolicy(String tier, Duration after) {
+public record StoragePolicy(String tier, Duration after, boolean compress, String key) {
   /** Keeps chunks on the chunkservers, even below a directory with another policy. */
   public static final StoragePolicy REPLICATED = new StoragePolicy(Tier.REPLICATED, Duration.ZERO);
 
@@ -21,6 +24,22 @@ public record StoragePolicy(String tier, Duration after) {
   public StoragePolicy {
     Objects.requireNonNull(tier, "tier");
     Objects.requireNonNull(after, "after");
+    Objects.requireNonNull(key, "key");
+  }
+
+  /** Creates a policy without compression and encryption. */
+  public StoragePolicy(String tier, Duration after) {
+    this(tier, after, false, "");
+  }
+
+  /** Returns this policy with compression. */
+  public StoragePolicy compressed() {
+    return new StoragePolicy(tier, after, true, key);
+  }
+
+  /** Returns this policy with encryption, by a key that an administrator has created. */
+  public StoragePolicy encrypted(String keyName) {
+    return new StoragePolicy(tier, after, compress, keyName);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.oncefs.protocol;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageEncoding;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,16 +19,27 @@ import org.jspecify.annotations.Nullable;
  * @param tier the tier that has the chunk's image; empty if none. The description then also names
  *     servers that read the image for a client.
  * @param dataFragments if the image is erasure coded, those of its data fragments that are on live
- *     servers
+ *     servers. There are none unless it is plain.
+ * @param image null if it has none, or the masters are too old to say
  */
 public record ChunkInfo(
     ChunkDescription description,
     @Nullable Position sealedAt,
     @Nullable Extent extent,
     String tier,
-    List<DataFragment> dataFragments) {
+    List<DataFragment> dataFragments,
+    @Nullable Image image) {
   public ChunkInfo {
     dataFragments = List.copyOf(dataFragments);
+  }
+
+  public ChunkInfo(
+      ChunkDescription description,
+      @Nullable Position sealedAt,
+      @Nullable Extent extent,
+      String tier,
+      List<DataFragment> dataFragments) {
+    this(description, sealedAt, extent, tier, dataFragments, null);
   }
 
   public ChunkInfo(
@@ -52,6 +64,9 @@ public record ChunkInfo(
    * offsetInChunk}.
    */
   public record Extent(long start, long offsetInChunk, long length) {}
+
+  /** Says how many bytes the chunk's image takes, and how it is stored. */
+  public record Image(long bytes, ImageEncoding encoding) {}
 
   /**
    * Names the server that can send {@code length} bytes at an offset in the chunk from its own

@@ -6,6 +6,7 @@ import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import java.util.Collections;
 import java.util.List;
@@ -237,6 +238,9 @@ public sealed interface ChunkReply {
       texts = List.copyOf(texts);
     }
   }
+
+  /** Answers {@code DescribeImage}. */
+  record Encoding(ImageEncoding encoding) implements ChunkReply {}
 
   /** An image in a bucket, with the size of its object. */
   record StoredImage(ImageId id, long bytes) {}

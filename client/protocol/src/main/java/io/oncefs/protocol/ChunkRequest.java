@@ -11,7 +11,9 @@ import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -477,6 +479,9 @@ public sealed interface ChunkRequest {
      */
     long OBJECT_REFUSED = 2;
 
+    /** The detail of an {@code UNAVAILABLE} refusal if the server cannot use a key. */
+    long KEY_FAILED = 3;
+
     Tier tier();
 
     /** Returns the first chunk id for a task that concerns no chunk. */
@@ -533,7 +538,8 @@ public sealed interface ChunkRequest {
    * image.
    */
   @SentBy(MASTER)
-  record UploadImage(Tier tier, ImageId id, Position sealedAt) implements TierTask {
+  record UploadImage(Tier tier, ImageId id, Position sealedAt, ImageEncoding encoding)
+      implements TierTask {
     @Override
     public ChunkId chunk() {
       return id.chunk();
@@ -571,6 +577,42 @@ public sealed interface ChunkRequest {
     @Override
     public ChunkId chunk() {
       return image.id().chunk();
+    }
+  }
+
+  /**
+   * Asks a server how an image is stored, which needs no key. The reply is {@link
+   * ChunkReply.Encoding} or {@code CORRUPT}.
+   */
+  @SentBy(MASTER)
+  record DescribeImage(ImageLocation image) implements TierTask {
+    @Override
+    public Tier tier() {
+      return image.tier();
+    }
+
+    @Override
+    public ChunkId chunk() {
+      return image.id().chunk();
+    }
+  }
+
+  /**
+   * Asks a server whether it can use a version of a key. The reply is {@code Done}.
+   *
+   * @param check a wrapped data key that it must unwrap; empty if there is none
+   * @param encrypts whether it must also be able to make a new data key
+   */
+  @SentBy(MASTER)
+  record ProbeKey(KeyVersion key, String check, boolean encrypts) implements ChunkRequest {
+    @Override
+    public ChunkId chunk() {
+      return new ChunkId(1);
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.CONTROL;
     }
   }
 

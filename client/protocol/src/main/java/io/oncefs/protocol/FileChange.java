@@ -240,6 +240,9 @@ public sealed interface FileChange extends MasterRequest.Change {
       implements FileChange {
     @Override
     public FeatureLevel level() {
+      if (policy != null && !policy.isPlain()) {
+        return FeatureLevel.V9;
+      }
       return policy != null && ErasureCode.named(policy.tier()) != null
           ? FeatureLevel.V6
           : FeatureLevel.V5;

@@ -19,14 +19,21 @@ import org.jspecify.annotations.Nullable;
  *     order.
  * @param sealedAt the seal of the coded chunk
  * @param index the data fragments come first, from 0
+ * @param framed whether the image has format 2, so that no fragment holds the chunk's own bytes
  */
 public record Fragment(
-    ImageId image, Position sealedAt, long imageBytes, ErasureCode code, int index) {
+    ImageId image,
+    Position sealedAt,
+    long imageBytes,
+    ErasureCode code,
+    int index,
+    boolean framed) {
   /** The root directory, which has no chunks of its own. */
   public static final FileId FILE = new FileId(1);
 
   private static final int CELL_BYTES_MAX = 1 << 20;
   private static final int CELLS_MIN = 4;
+  private static final int FRAMED = 0x80;
 
   /** Returns the fragment that a chunk holds, or null if it is an ordinary chunk. */
   public static @Nullable Fragment of(ChunkDescription chunk) {
@@ -36,7 +43,7 @@ public record Fragment(
     }
     long start = chunk.start();
     ErasureCode code = new ErasureCode((int) (start >> 16) & 0xFF, (int) (start >> 8) & 0xFF);
-    int index = (int) start & 0xFF;
+    int index = (int) start & 0x7F;
     return ErasureCode.ALL.contains(code)
             && index < code.fragments()
             && index < chunk.chunk().value()
@@ -45,14 +52,19 @@ public record Fragment(
             coded.sealedAt(),
             start >> 24,
             code,
-            index)
+            index,
+            (start & FRAMED) != 0)
         : null;
   }
 
   /** Returns the description of its chunk. */
   public ChunkDescription describe(List<ReplicaLocation> replicas) {
     long start =
-        (imageBytes << 24) | ((long) code.data() << 16) | ((long) code.parity() << 8) | index;
+        (imageBytes << 24)
+            | ((long) code.data() << 16)
+            | ((long) code.parity() << 8)
+            | (framed ? FRAMED : 0)
+            | index;
     return new ChunkDescription(
         id(),
         FILE,

@@ -21,6 +21,7 @@ import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.security.BearerToken;
 import io.oncefs.protocol.security.Grant;
 import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.tier.KeyStatus;
 import io.oncefs.protocol.tier.TierStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -342,18 +343,21 @@ public sealed interface MasterReply {
    * @param awaitedTiers the undefined tiers that may hold the end of a restored file, which waits
    *     for their definition. An empty name stands for the tiers of a chunkserver that is too old
    *     to name them.
+   * @param keys the versions of all keys, by name and number
    */
   record Tiers(
       List<TierStatus> tiers,
       long replicatedBytes,
       boolean restoreUnconfirmed,
-      List<String> awaitedTiers)
+      List<String> awaitedTiers,
+      List<KeyStatus> keys)
       implements MasterReply {
-    public static final Tiers NONE = new Tiers(List.of(), -1, false, List.of());
+    public static final Tiers NONE = new Tiers(List.of(), -1, false, List.of(), List.of());
 
     public Tiers {
       tiers = List.copyOf(tiers);
       awaitedTiers = List.copyOf(awaitedTiers);
+      keys = List.copyOf(keys);
     }
 
     /** Whether the cluster has a bucket that it may not change yet. */

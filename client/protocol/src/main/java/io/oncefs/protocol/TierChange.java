@@ -3,6 +3,7 @@ package io.oncefs.protocol;
 import static io.oncefs.protocol.CallContext.Role.ADMIN;
 
 import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 
 /** A change to the cluster's tiers. */
@@ -43,6 +44,35 @@ public sealed interface TierChange extends MasterRequest.Change {
     @Override
     public FeatureLevel level() {
       return FeatureLevel.V9;
+    }
+  }
+
+  /**
+   * Changes which versions of a key the cluster uses.
+   *
+   * @param check for {@link Action#ACTIVATE}, a random data key that the version has wrapped. Only
+   *     a chunkserver with the same secret can unwrap it.
+   */
+  @SentBy(ADMIN)
+  record ChangeKey(RequestId request, Action action, KeyVersion key, String check)
+      implements TierChange {
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V9;
+    }
+
+    /** The kinds of change. */
+    public enum Action {
+      /**
+       * Makes the version encrypt new images, once every live chunkserver has shown that it can.
+       */
+      ACTIVATE,
+      /** Has the images of all lower versions written again. */
+      RETIRE,
+      /** Removes all lower versions, unless an image uses one. Their secrets may then be erased. */
+      FORGET,
+      /** Records that the secrets of all versions are about to be erased. */
+      DESTROY
     }
   }
 }

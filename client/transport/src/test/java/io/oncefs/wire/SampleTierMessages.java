@@ -23,7 +23,10 @@ import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyStatus;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.protocol.tier.TierStatus;
 import java.util.Collections;
@@ -49,7 +52,9 @@ final class SampleTierMessages {
           END,
           2_000,
           Collections.nCopies(5, new FragmentLocation(END, List.of(HOLDER))));
-  private static final Fragment FRAGMENT = STRIPE.fragment(4);
+  private static final KeyVersion KEY = new KeyVersion("logs", 3);
+  private static final ImageEncoding ENCODING = ImageEncoding.of(true, KEY);
+  private static final Fragment FRAGMENT = STRIPE.withEncoding(ENCODING).fragment(4);
 
   private SampleTierMessages() {}
 
@@ -57,7 +62,9 @@ final class SampleTierMessages {
     return List.of(
         new ChunkRequest.ProbeTier(TIER),
         new ChunkRequest.ListImages(TIER, IMAGE.name(), 500),
-        new ChunkRequest.UploadImage(TIER, IMAGE, END),
+        new ChunkRequest.UploadImage(TIER, IMAGE, END, ENCODING),
+        new ChunkRequest.DescribeImage(LOCATION.withEncoding(ImageEncoding.UNKNOWN)),
+        new ChunkRequest.ProbeKey(KEY, "wrapped", true),
         new ChunkRequest.VerifyImage(LOCATION),
         new ChunkRequest.RecallImage(LOCATION),
         new ChunkRequest.EncodeImage(STRIPE),
@@ -77,6 +84,7 @@ final class SampleTierMessages {
             List.of(new ChunkReply.StoredImage(IMAGE, 2_000)), IMAGE.name(), "locked"),
         new ChunkReply.Texts(List.of("archive", "")),
         new ChunkReply.Stripe(STRIPE),
+        new ChunkReply.Encoding(ENCODING),
         new ChunkReply.Replicas(
             List.of(
                 new ChunkReply.ReplicaSummary(
@@ -92,6 +100,8 @@ final class SampleTierMessages {
         new TierChange.RemoveTier(ID, "archive", true),
         new FileChange.SetPolicy(ID, "/logs", POLICY),
         new FileChange.SetPolicy(ID, "/logs", null),
+        new FileChange.SetPolicy(ID, "/logs", new FileProperties.Policy("3+2", 1, true, "logs")),
+        new TierChange.ChangeKey(ID, TierChange.ChangeKey.Action.ACTIVATE, KEY, "wrapped"),
         new MasterRequest.LocateImage(IMAGE.chunk()),
         new MasterRequest.ListTiers());
   }
@@ -107,21 +117,28 @@ final class SampleTierMessages {
         MasterReply.Tiers.NONE,
         new MasterReply.Tiers(
             List.of(
-                new TierStatus(STRIPE.tier(), 1, 2, 3, 4, 0, "", "", "", List.of()),
+                new TierStatus(
+                    STRIPE.tier(), 1, 2, 20, 3, 4, 0, "", "", "", List.of(), List.of("logs")),
                 new TierStatus(
                     TIER,
                     1,
                     2,
+                    1,
                     3,
                     4,
                     5,
                     "an upload timed out",
                     "archived",
                     "locked",
-                    List.of("versioned"))),
+                    List.of("versioned"),
+                    List.of())),
             6,
             true,
-            List.of("other")),
+            List.of("other"),
+            List.of(new KeyStatus(KEY, KeyStatus.State.RETIRED, 7, "it is missing"))),
+        new MasterReply.Chunk(
+            new ChunkInfo(
+                cold, END, null, "archive", List.of(), new ChunkInfo.Image(99, ENCODING))),
         new MasterReply.Chunk(new ChunkInfo(cold, END, null, "archive")),
         new MasterReply.Chunk(
             new ChunkInfo(

@@ -19,6 +19,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.tiers.KeyIndex;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.tiers.TierTables;
 import io.oncefs.master.core.tiers.TierTables.ObjectKey;
@@ -36,6 +37,7 @@ import io.oncefs.master.tables.Cursor;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -344,12 +346,14 @@ public final class Invariants {
 
   /**
    * Checks that images belong to sealed chunks, are not garbage, and add up to the totals of their
-   * tiers.
+   * tiers and keys.
    */
   private void checkImages() {
     Map<String, TierRow> totals = new HashMap<>();
     List<TierRow> tiers = new TierIndex(rows).tiers();
-    tiers.forEach(each -> totals.put(each.tier().name(), new TierRow(each.tier(), 0, 0, 0)));
+    tiers.forEach(each -> totals.put(each.tier().name(), TierRow.empty(each.tier())));
+    Map<KeyVersion, Long> uncounted = new HashMap<>();
+    new KeyIndex(rows).all().forEach(each -> uncounted.put(each.key(), -each.images()));
     for (TableSpec<ChunkId, ImageRow> table : List.of(TierTables.IMAGES, TierTables.UPLOADS)) {
       try (Cursor<ChunkId, ImageRow> cursor = rows.rows(table).scan(null, null)) {
         while (cursor.next()) {
@@ -367,10 +371,18 @@ public final class Invariants {
           totals.computeIfPresent(
               image.tier(),
               (name, sum) -> sum.plus(table.equals(TierTables.IMAGES) ? 1 : 0, image));
+          KeyVersion key = image.encoding().key();
+          if (key != null) {
+            uncounted.merge(key, 1L, Long::sum);
+          }
         }
       }
     }
     require(totals.values().containsAll(tiers), "the tiers hold ", totals, ", not ", tiers);
+    require(
+        uncounted.values().stream().allMatch(each -> each == 0),
+        "the keys fail to count these images: ",
+        uncounted);
   }
 
   private List<ReplicaKey> copies(TableSpec<ReplicaKey, Long> orders) {

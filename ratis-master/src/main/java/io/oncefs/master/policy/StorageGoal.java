@@ -3,22 +3,32 @@ package io.oncefs.master.policy;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.tiers.KeyIndex;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.ImageRow;
 import io.oncefs.master.model.row.TierRow;
+import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Policy;
+import io.oncefs.protocol.tier.ImageEncoding;
+import io.oncefs.protocol.tier.KeyStatus;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Says where a sealed chunk belongs. A chunk that several files share follows the warmest of them.
+ * It stays replicated if they name different keys, because one could be destroyed without the
+ * other.
  *
  * <p>A deleted file has no say, and neither has a file in a snapshot unless a policy applies to it.
  * Otherwise every snapshot and every deletion would download its files again.
@@ -28,7 +38,9 @@ public final class StorageGoal {
   private final FileTree tree;
   private final ChunkIndex chunks;
   private final TierIndex tiers;
+  private final KeyIndex keys;
   private final long clusterTimeMillis;
+  private final Map<String, KeyVersion> currentKeys = new HashMap<>();
   private final Map<FileId, Optional<Policy>> policies = new HashMap<>();
 
   /** Creates an instance for one view of the tables. */
@@ -37,29 +49,114 @@ public final class StorageGoal {
     this.tree = new FileTree(rows);
     this.chunks = new ChunkIndex(rows);
     this.tiers = new TierIndex(rows);
+    this.keys = new KeyIndex(rows);
     this.clusterTimeMillis = clusterTimeMillis;
+  }
+
+  /**
+   * Where and how a chunk should be stored.
+   *
+   * @param tier the name of a tier, or {@link Tier#REPLICATED}
+   * @param key the name of a key; empty if it should not be encrypted
+   */
+  public record Goal(String tier, boolean compress, String key) {
+    public static final Goal REPLICATED = new Goal(Tier.REPLICATED, false, "");
+
+    static Goal of(ImageRow image) {
+      return new Goal(image.tier(), image.encoding().compressed(), image.encoding().keyName());
+    }
   }
 
   /** Returns the name of a tier, or {@link Tier#REPLICATED}. */
   public String of(ChunkRow chunk) {
+    return goalOf(chunk).tier();
+  }
+
+  public Goal goalOf(ChunkRow chunk) {
     ImageRow image = tiers.image(chunk.id());
-    String current = image == null ? Tier.REPLICATED : image.tier();
-    String goal = null;
-    for (FileId file : chunks.referrers(chunk)) {
+    Goal current = image == null ? Goal.REPLICATED : Goal.of(image);
+    List<FileId> referrers = chunks.referrers(chunk);
+    String key = keyOf(referrers, current.key());
+    if (key == null) {
+      return Goal.REPLICATED;
+    }
+    Goal goal = null;
+    for (FileId file : referrers) {
       Policy policy = policyOf(file);
       if (policy != null) {
         TierRow tier = tiers.tier(policy.tier());
         if (tier == null) {
-          return Tier.REPLICATED;
+          return Goal.REPLICATED;
         }
         boolean due =
             chunk.sealedLength() >= tier.tier().minChunkBytes()
                 && ageMillis(chunk) >= policy.afterMillis();
-        String wanted = due || image != null ? policy.tier() : current;
+        Goal wanted =
+            due || image != null ? new Goal(policy.tier(), policy.compress(), key) : current;
         goal = goal == null || wanted.equals(current) ? wanted : goal;
       }
     }
     return goal == null ? current : goal;
+  }
+
+  /**
+   * Returns the name of the key that these files want, or null if they disagree. A snapshot never
+   * removes a key, because any user can take one below a policy without a key.
+   */
+  private @Nullable String keyOf(List<FileId> files, String current) {
+    String key = null;
+    List<FileRow> inSnapshots = new ArrayList<>();
+    for (FileId each : files) {
+      Policy policy = policyOf(each);
+      FileRow file = policy != null && policy.key().isEmpty() ? tree.existing(each) : null;
+      if (file != null && file.isInSnapshot()) {
+        inSnapshots.add(file);
+      } else if (policy != null) {
+        if (key != null && !key.equals(policy.key())) {
+          return null;
+        }
+        key = policy.key();
+      }
+    }
+    if (key != null) {
+      return key;
+    }
+    return current.isEmpty()
+        ? inSnapshots.stream()
+            .map(this::savedKey)
+            .filter(each -> !each.isEmpty())
+            .findFirst()
+            .orElse("")
+        : current;
+  }
+
+  /** Returns the key of the nearest policy that a file's snapshot has recorded. */
+  private String savedKey(FileRow file) {
+    for (FileRow each : tree.lineage(file)) {
+      FileProperties.Saved saved = rows.rows(NamespaceTables.SAVED_PROPERTIES).get(each.id());
+      Policy policy = saved == null ? null : saved.policy();
+      if (policy != null) {
+        return policy.key();
+      }
+    }
+    return "";
+  }
+
+  /**
+   * Whether an image need not be written again. One whose encoding is not known yet only has to be
+   * in the right tier.
+   */
+  public boolean isMet(Goal goal, ImageRow image) {
+    return image.encoding().known()
+        ? goal.equals(Goal.of(image)) && !keys.is(image.encoding().key(), KeyStatus.State.RETIRED)
+        : goal.tier().equals(image.tier());
+  }
+
+  /** Returns how a new image must be stored, or null if the goal's key no longer exists. */
+  public @Nullable ImageEncoding encodingFor(Goal goal) {
+    KeyVersion key =
+        goal.key().isEmpty() ? null : currentKeys.computeIfAbsent(goal.key(), keys::current);
+    return key == null && !goal.key().isEmpty() ? null : ImageEncoding.of(goal.compress(), key);
   }
 
   /** Returns the time since a chunk was sealed or, while it is open, opened. */

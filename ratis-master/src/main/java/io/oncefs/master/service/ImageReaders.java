@@ -17,7 +17,6 @@ import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.ReplicaLocation;
-import io.oncefs.protocol.tier.ErasureCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -115,9 +114,10 @@ final class ImageReaders {
         chunk.sealedAt(),
         chunk.extent(),
         image.tier(),
-        ErasureCode.named(image.tier()) == null
-            ? List.of()
-            : dataFragments(rows, described.chunk()));
+        image.isCoded() && image.encoding().isPlain()
+            ? dataFragments(rows, described.chunk())
+            : List.of(),
+        new ChunkInfo.Image(image.bytes(), image.encoding()));
   }
 
   private List<DataFragment> dataFragments(RowSource rows, ChunkId chunk) {

@@ -95,7 +95,15 @@ final class NamespaceChangeHandler {
       Consumer<Command> publish = command -> new PendingChange(command, answer).propose();
       levels.require(put.level(), () -> smallFiles.store(put, user, publish, answer), answer);
     } else if (change instanceof TierChange.SetTier set && !set.tier().isCode()) {
-      levels.require(set.level(), () -> probeAndPropose(set, user, answer), answer);
+      levels.require(
+          set.level(),
+          () -> leader.tiering().probe(set.tier(), proposeUnlessFailed(set, user, answer)),
+          answer);
+    } else if (change instanceof TierChange.ChangeKey key) {
+      levels.require(
+          key.level(),
+          () -> leader.tiering().check(key, proposeUnlessFailed(key, user, answer)),
+          answer);
     } else if (change instanceof TierChange.ConfirmRestore confirm && confirm.discardLost()) {
       PendingChange pending =
           new PendingChange(
@@ -107,19 +115,15 @@ final class NamespaceChangeHandler {
     }
   }
 
-  private void probeAndPropose(
-      TierChange.SetTier change, @Nullable User user, Consumer<MasterReply> answer) {
-    leader
-        .tiering()
-        .probe(
-            change.tier(),
-            failure -> {
-              if (failure == null) {
-                new PendingChange(new Command.Change(change, user), answer).propose();
-              } else {
-                answer.accept(failure);
-              }
-            });
+  private Consumer<@Nullable Failed> proposeUnlessFailed(
+      TierChange change, @Nullable User user, Consumer<MasterReply> answer) {
+    return failure -> {
+      if (failure == null) {
+        new PendingChange(new Command.Change(change, user), answer).propose();
+      } else {
+        answer.accept(failure);
+      }
+    };
   }
 
   private final class PendingChange {

@@ -62,6 +62,11 @@ final class StatusGauges {
     gauge(metrics, status, "tier-objects-to-delete", each -> sum(each, TierStatus::toDelete));
     gauge(
         metrics, status, "tiers-failing", each -> sum(each, tier -> flag(!tier.error().isEmpty())));
+    gauge(
+        metrics,
+        status,
+        "keys-unavailable",
+        each -> each.tiers().keys().stream().filter(key -> !key.error().isEmpty()).count());
     gauge(metrics, status, "replicated-bytes", each -> Math.max(0, each.tiers().replicatedBytes()));
     gauge(metrics, status, "feed-bytes", each -> each.counts().feedBytes());
     gauge(metrics, status, "mirrors", each -> each.mirrors().count());

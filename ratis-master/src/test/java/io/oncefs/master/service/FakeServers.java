@@ -46,6 +46,9 @@ public final class FakeServers implements ChunkCalls {
   /** Answers the tasks in tiers. */
   public Function<ChunkRequest.TierTask, ChunkReply> tierTasks = task -> new ChunkReply.Done();
 
+  /** Answers the probes of keys. */
+  public Function<ChunkRequest.ProbeKey, ChunkReply> keyProbes = probe -> new ChunkReply.Done();
+
   /** The tiers that every chunkserver has credentials for. */
   List<String> tierCredentials = List.of();
 
@@ -238,6 +241,8 @@ public final class FakeServers implements ChunkCalls {
     }
     if (request instanceof ChunkRequest.TierTask task) {
       reply = tierTasks.apply(task);
+    } else if (request instanceof ChunkRequest.ProbeKey probe) {
+      reply = keyProbes.apply(probe);
     } else if (request instanceof ChunkRequest.ListTierCredentials) {
       reply = new ChunkReply.Texts(tierCredentials);
     } else if (request instanceof ChunkRequest.FindRecords) {

@@ -123,7 +123,8 @@ class FeatureLevelGateTest {
               FakeServers.at(7),
               900,
               new ErasureCode(3, 2),
-              index));
+              index,
+              false));
     }
     cluster.advance(3_000);
 

@@ -25,8 +25,8 @@ public enum FeatureLevel {
   /** Adds mirrors. The newest level of version 0.2.0. */
   V8,
   /**
-   * Adds revisions, modes at creation, the confirmation of a restore, fixes of mirrors, and the
-   * digests of replicas.
+   * Adds revisions, modes at creation, the confirmation of a restore, fixes of mirrors, the digests
+   * of replicas, and compressed and encrypted images.
    */
   V9;
 

@@ -61,8 +61,18 @@ public record FileProperties(
    *
    * @param tier the name of a tier, or {@link io.oncefs.protocol.tier.Tier#REPLICATED}
    * @param afterMillis how long after its seal a chunk moves there, in cluster time
+   * @param key the name of the key that encrypts the images; empty if they are not encrypted
    */
-  public record Policy(String tier, long afterMillis) {}
+  public record Policy(String tier, long afterMillis, boolean compress, String key) {
+    /** Creates a policy for plain images. */
+    public Policy(String tier, long afterMillis) {
+      this(tier, afterMillis, false, "");
+    }
+
+    public boolean isPlain() {
+      return !compress && key.isEmpty();
+    }
+  }
 
   /**
    * What a snapshot records about the original of an entry, but does not apply to the entry.

@@ -101,6 +101,8 @@ public final class ChunkReplyCodec {
       answer.setImages(TierCodec.write(images));
     } else if (reply instanceof ChunkReply.Texts texts) {
       answer.setTexts(TierCodec.write(texts));
+    } else if (reply instanceof ChunkReply.Encoding found) {
+      answer.setEncoding(KeyCodec.write(found.encoding()));
     } else if (reply instanceof ChunkReply.Stripe stripe) {
       answer.setStripe(TierCodec.write(stripe.image()));
     } else if (reply instanceof Inspected inspected) {
@@ -140,6 +142,7 @@ public final class ChunkReplyCodec {
       case DIGESTS -> read(answer.getDigests());
       case INSPECTED -> read(answer.getInspected());
       case STRIPE -> new ChunkReply.Stripe(TierCodec.read(answer.getStripe()));
+      case ENCODING -> new ChunkReply.Encoding(KeyCodec.read(answer.getEncoding()));
       case TEXTS -> TierCodec.read(answer.getTexts());
       case IMAGES -> TierCodec.read(answer.getImages());
       case REPLY_NOT_SET ->

@@ -127,6 +127,8 @@ public final class ChunkRequestCodec {
               .setDigests(list.digests()));
     } else if (request instanceof ChunkRequest.ListTierCredentials) {
       call.setListTierCredentials(true);
+    } else if (request instanceof ChunkRequest.ProbeKey probe) {
+      call.setProbeKey(KeyCodec.write(probe));
     } else if (request instanceof ChunkRequest.TierTask task) {
       call.setTierTask(TierCodec.write(task));
     } else if (request instanceof ChunkRequest.StoreFragment store) {
@@ -211,6 +213,7 @@ public final class ChunkRequestCodec {
               PrepareCodec.read(call.getReplay().getBatch()));
       case PREFETCH -> read(call.getPrefetch());
       case LIST_TIER_CREDENTIALS -> new ChunkRequest.ListTierCredentials();
+      case PROBE_KEY -> KeyCodec.read(call.getProbeKey());
       case TIER_TASK -> TierCodec.read(call.getTierTask());
       case REQUEST_NOT_SET ->
           throw new IllegalArgumentException("the request is missing or newer than this process");

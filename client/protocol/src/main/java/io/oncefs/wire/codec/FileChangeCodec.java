@@ -188,7 +188,7 @@ final class FileChangeCodec {
           new Codec<>(
               FileChange.SetPolicy.class,
               ChangeCase.SET_POLICY,
-              (change, to) -> to.setSetPolicy(write(change.policy())),
+              FileChangeCodec::writePolicy,
               (request, path, from) ->
                   new FileChange.SetPolicy(request, path, read(from.getSetPolicy()))),
           new Codec<>(
@@ -256,6 +256,10 @@ final class FileChangeCodec {
   }
 
   static FileChange read(RequestId request, FileChangeRequest from) {
+    if (from.hasSetEncodingPolicy()) {
+      return new FileChange.SetPolicy(
+          request, FieldChecks.path(from.getPath()), read(from.getSetEncodingPolicy()));
+    }
     Codec<?> codec = BY_CASE.get(from.getChangeCase());
     if (codec == null) {
       throw new IllegalArgumentException("the change is missing or newer than this process");
@@ -357,6 +361,15 @@ final class FileChangeCodec {
 
   private static @Nullable Retention read(SetRetentionProto from) {
     return from.hasRetention() ? PropertiesCodec.read(from.getRetention()) : null;
+  }
+
+  private static void writePolicy(FileChange.SetPolicy change, FileChangeRequest.Builder to) {
+    Policy policy = change.policy();
+    if (policy == null || policy.isPlain()) {
+      to.setSetPolicy(write(policy));
+    } else {
+      to.setSetEncodingPolicy(write(policy));
+    }
   }
 
   private static SetPolicyProto write(@Nullable Policy policy) {

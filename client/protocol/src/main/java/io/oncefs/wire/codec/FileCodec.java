@@ -196,6 +196,10 @@ final class FileCodec {
               .setOffsetInChunk(extent.offsetInChunk())
               .setLength(extent.length()));
     }
+    ChunkInfo.Image image = chunk.image();
+    if (image != null) {
+      message.setImageBytes(image.bytes()).setEncoding(KeyCodec.write(image.encoding()));
+    }
     for (ChunkInfo.DataFragment each : chunk.dataFragments()) {
       message.addDataFragments(
           DataFragmentProto.newBuilder()
@@ -220,7 +224,10 @@ final class FileCodec {
             DATA_FRAGMENTS_MAX,
             "chunk.data_fragments",
             chunk.getDataFragmentsList(),
-            FileCodec::read));
+            FileCodec::read),
+        chunk.getImageBytes() > 0
+            ? new ChunkInfo.Image(chunk.getImageBytes(), KeyCodec.read(chunk.getEncoding()))
+            : null);
   }
 
   private static ChunkInfo.DataFragment read(DataFragmentProto fragment) {

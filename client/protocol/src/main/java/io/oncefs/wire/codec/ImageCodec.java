@@ -3,6 +3,7 @@ package io.oncefs.wire.codec;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -10,11 +11,14 @@ import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.WriterTable;
+import io.oncefs.protocol.tier.FrameIndex;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageFooter;
 import io.oncefs.protocol.tier.ImageFooter.Page;
 import io.oncefs.protocol.tier.ImageFooter.Section;
 import io.oncefs.protocol.tier.ImageFooter.SequenceRange;
 import io.oncefs.wire.proto.FirstBatchProto;
+import io.oncefs.wire.proto.FrameIndexProto;
 import io.oncefs.wire.proto.ImageFooterProto;
 import io.oncefs.wire.proto.ImagePageIndexProto;
 import io.oncefs.wire.proto.ImagePageProto;
@@ -91,6 +95,33 @@ public final class ImageCodec {
                 from.getPagesList().stream().map(ImageCodec::read).toList(),
                 read(from.getFirstBatch()),
                 read(from.getWriters())));
+  }
+
+  public static Slice writeFrameIndex(FrameIndex index) {
+    return bytes(
+        FrameIndexProto.newBuilder()
+            .setInnerBytes(index.innerBytes())
+            .setFrameBytes(index.frameBytes())
+            .addAllLengths(index.lengths())
+            .setEncoding(KeyCodec.write(index.encoding()))
+            .setWrappedKey(index.wrappedKey())
+            .build());
+  }
+
+  public static FrameIndex readFrameIndex(Slice bytes) throws MalformedMessage {
+    return parse(
+        FrameIndexProto.parser(),
+        bytes,
+        from -> {
+          ImageEncoding encoding = KeyCodec.read(from.getEncoding());
+          Checks.argument(encoding.known() && !encoding.isPlain(), "its frames have no encoding");
+          return new FrameIndex(
+              from.getInnerBytes(),
+              from.getFrameBytes(),
+              from.getLengthsList(),
+              encoding,
+              KeyCodec.wrapped(from.getWrappedKey()));
+        });
   }
 
   private static ImagePageIndexProto write(Page page) {

@@ -57,11 +57,17 @@ final class PropertiesCodec {
     return PolicyProto.newBuilder()
         .setTier(policy.tier())
         .setAfterMillis(policy.afterMillis())
+        .setCompress(policy.compress())
+        .setKey(policy.key())
         .build();
   }
 
   static Policy read(PolicyProto from) {
-    return new Policy(TierCodec.text("name", from.getTier()), from.getAfterMillis());
+    return new Policy(
+        TierCodec.text("name", from.getTier()),
+        from.getAfterMillis(),
+        from.getCompress(),
+        TierCodec.text("key", from.getKey()));
   }
 
   static NamesAndBytesProto write(long names, long bytes) {

@@ -25,6 +25,7 @@ import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.protocol.tier.TierStatus;
 import io.oncefs.wire.proto.DeleteImagesRequest;
@@ -104,6 +105,7 @@ final class TierCodec {
         .setImage(write(image.id(), image.bytes()))
         .setSealedAt(ValueCodec.write(image.sealedAt()))
         .addAllFragments(image.fragments().stream().map(TierCodec::write).toList())
+        .setEncoding(KeyCodec.write(image.encoding()))
         .build();
   }
 
@@ -155,7 +157,8 @@ final class TierCodec {
         ValueCodec.readPosition("image.sealed_at", from.hasSealedAt(), from.getSealedAt()),
         image.bytes(),
         FieldChecks.list(
-            fragments, fragments, "image.fragments", from.getFragmentsList(), TierCodec::read));
+            fragments, fragments, "image.fragments", from.getFragmentsList(), TierCodec::read),
+        KeyCodec.read(from.getEncoding()));
   }
 
   static ImagesProto write(Images page) {
@@ -206,7 +209,12 @@ final class TierCodec {
               .setStartAfter(list.startAfter())
               .setMax(list.max()));
     } else if (task instanceof UploadImage upload) {
-      to.setUpload(write(new ImageLocation(upload.tier(), upload.id(), upload.sealedAt(), 0)));
+      to.setUpload(
+          write(
+              new ImageLocation(
+                  upload.tier(), upload.id(), upload.sealedAt(), 0, List.of(), upload.encoding())));
+    } else if (task instanceof ChunkRequest.DescribeImage describe) {
+      to.setDescribe(write(describe.image()));
     } else if (task instanceof VerifyImage verify) {
       to.setVerify(write(verify.image()));
     } else if (task instanceof RecallImage recall) {
@@ -239,8 +247,9 @@ final class TierCodec {
               FieldChecks.within(1, Limits.PAGE_MAX, "list_images.max", from.getList().getMax()));
       case UPLOAD -> {
         ImageLocation image = read(from.getUpload());
-        yield new UploadImage(image.tier(), image.id(), image.sealedAt());
+        yield new UploadImage(image.tier(), image.id(), image.sealedAt(), image.encoding());
       }
+      case DESCRIBE -> new ChunkRequest.DescribeImage(read(from.getDescribe()));
       case VERIFY -> new VerifyImage(read(from.getVerify()));
       case RECALL -> new RecallImage(read(from.getRecall()));
       case ENCODE -> new EncodeImage(readStripe(from.getEncode()));
@@ -267,6 +276,8 @@ final class TierCodec {
       return to.setRemove(remove.name()).setAbandon(remove.abandon()).build();
     } else if (change instanceof TierChange.ConfirmRestore confirm) {
       return to.setConfirmRestore(confirm.discardLost()).build();
+    } else if (change instanceof TierChange.ChangeKey key) {
+      return to.setKey(KeyCodec.write(key)).build();
     }
     return to.setSet(write(((TierChange.SetTier) change).tier())).build();
   }
@@ -277,6 +288,7 @@ final class TierCodec {
       case REMOVE ->
           new TierChange.RemoveTier(request, text("name", from.getRemove()), from.getAbandon());
       case CONFIRM_RESTORE -> new TierChange.ConfirmRestore(request, from.getConfirmRestore());
+      case KEY -> KeyCodec.read(request, from.getKey());
       case CHANGE_NOT_SET ->
           throw new IllegalArgumentException("the request is missing or newer than this process");
     };
@@ -287,20 +299,24 @@ final class TierCodec {
         TiersReply.newBuilder()
             .setReplicatedBytes(reply.replicatedBytes())
             .setRestoreUnconfirmed(reply.restoreUnconfirmed())
-            .addAllAwaitedTiers(clipped(reply.awaitedTiers()));
+            .addAllAwaitedTiers(clipped(reply.awaitedTiers()))
+            .addAllKeys(
+                reply.keys().stream().limit(KeyVersion.COUNT_MAX).map(KeyCodec::write).toList());
     for (TierStatus each : reply.tiers()) {
       TierStatusProto.Builder status =
           TierStatusProto.newBuilder()
               .setTier(write(each.tier()))
               .setChunks(each.chunks())
               .setBytes(each.bytes())
+              .setSavedBytes(each.logicalBytes() - each.bytes())
               .setBacklogBytes(each.backlogBytes())
               .setDamaged(each.damaged())
               .setToDelete(each.toDelete())
               .setError(FieldChecks.clipped(each.error()))
               .setDamage(FieldChecks.clipped(each.damage()))
               .setRefusedDeletion(FieldChecks.clipped(each.refusedDeletion()))
-              .addAllWarnings(clipped(each.warnings()));
+              .addAllWarnings(clipped(each.warnings()))
+              .addAllKeys(clipped(each.keys()));
       if (each.tier().isCode()) {
         to.addCodes(status);
       } else {
@@ -322,15 +338,18 @@ final class TierCodec {
                     read(each.getTier()),
                     each.getChunks(),
                     each.getBytes(),
+                    each.getBytes() + each.getSavedBytes(),
                     each.getBacklogBytes(),
                     each.getDamaged(),
                     each.getToDelete(),
                     message("error", each.getError()),
                     message("damage", each.getDamage()),
                     message("refused deletion", each.getRefusedDeletion()),
-                    messages("warnings", each.getWarningsList()))),
+                    messages("warnings", each.getWarningsList()),
+                    messages("keys", each.getKeysList()))),
         from.getReplicatedBytes(),
         from.getRestoreUnconfirmed(),
-        messages("awaited tiers", from.getAwaitedTiersList()));
+        messages("awaited tiers", from.getAwaitedTiersList()),
+        FieldChecks.list(0, KeyVersion.COUNT_MAX, "keys", from.getKeysList(), KeyCodec::read));
   }
 }

@@ -64,6 +64,7 @@ import io.oncefs.ops.cli.security.ChownCommand;
 import io.oncefs.ops.cli.security.PkiCommand;
 import io.oncefs.ops.cli.security.TokenCommand;
 import io.oncefs.ops.cli.security.WhoamiCommand;
+import io.oncefs.ops.cli.tier.KeyCommand;
 import io.oncefs.ops.cli.tier.PolicyCommand;
 import io.oncefs.ops.cli.tier.TierCommand;
 import io.oncefs.ops.cli.transaction.TransactionCommand;
@@ -152,6 +153,7 @@ final class Commands {
           ServerCommand.class,
           BalanceCommand.class,
           TierCommand.class,
+          KeyCommand.class,
           FeatureLevelCommand.class,
           ChunkCommand.class,
           FsckCommand.class,

@@ -11,6 +11,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.Tally;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,16 @@ final class UsagePages {
   record SnapshotRow(String path, String source, long createdMs, boolean complete) {}
 
   record TierRow(
-      String name, String url, long chunks, long bytes, long backlog, long damaged, String error) {}
+      String name,
+      String url,
+      long chunks,
+      long bytes,
+      long logicalBytes,
+      long backlog,
+      long damaged,
+      String error) {}
+
+  record KeyRow(String name, int version, String state, long chunks, String error) {}
 
   private interface Listing {
     Object page(CallerSession session, long after) throws PageFailure;
@@ -49,8 +59,9 @@ final class UsagePages {
   }
 
   private static Map<String, Object> tiers(CallerSession session) throws PageFailure {
+    MasterReply.Tiers status = session.ask(new MasterRequest.ListTiers(), MasterReply.Tiers.class);
     List<TierRow> rows =
-        session.ask(new MasterRequest.ListTiers(), MasterReply.Tiers.class).tiers().stream()
+        status.tiers().stream()
             .map(
                 each ->
                     new TierRow(
@@ -58,11 +69,23 @@ final class UsagePages {
                         each.tier().url(),
                         each.chunks(),
                         each.bytes(),
+                        each.logicalBytes(),
                         each.backlogBytes(),
                         each.damaged(),
                         each.error()))
             .toList();
-    return Map.of("tiers", rows);
+    List<KeyRow> keys =
+        status.keys().stream()
+            .map(
+                each ->
+                    new KeyRow(
+                        each.key().name(),
+                        each.key().number(),
+                        each.state().name().toLowerCase(Locale.ROOT),
+                        each.chunks(),
+                        each.error()))
+            .toList();
+    return Map.of("tiers", rows, "keys", keys);
   }
 
   private static Page paged(MasterView master, Listing listing) {

@@ -113,8 +113,10 @@ public final class LocalCluster implements AutoCloseable {
       String address = DeploymentHome.loopbackAddress(each);
       chunkservers.add(
           RunningChunkserver.start(
-              settings.chunkserver(address, home.data(each)),
+              List.of(settings.chunkserver(address, home.data(each))),
+              settings.keys(),
               "the defaults\n",
+              new AdminGuard("", caller -> false),
               new ReportedFault(each),
               reason -> LOG.error("{} is refused: {}", each, reason)));
     }

@@ -110,6 +110,7 @@ enum Layer {
   OPS_TEXT("common"),
   OPS_BROWSE("*"),
   OPS_BUCKET("*"),
+  OPS_KEYS("*"),
   OPS_CONFIG("*"),
   OPS_PKI("*"),
   OPS_S3("*"),

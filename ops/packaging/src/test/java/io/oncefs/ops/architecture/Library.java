@@ -16,10 +16,12 @@ enum Library {
   GRPC("io.grpc", "wire"),
   PROTOBUF("com.google.protobuf", "wire", "master.log", "storage.rocksdb"),
   GUAVA_COLLECT("com.google.common.collect", "wire.codec"),
-  GUAVA_BASE("com.google.common.base", "chunk.tier", "ops.bucket"),
+  GUAVA_BASE("com.google.common.base", "chunk.tier", "ops.bucket", "ops.keys"),
   // Unlike Caffeine, it holds no lock while it loads an entry.
   GUAVA_CACHE("com.google.common.cache", "chunk.tier"),
   GUAVA_CONCURRENT("com.google.common.util.concurrent", "chunk.tier", "ops.bucket"),
+  GUAVA_HASH("com.google.common.hash", "chunk.tier"),
+  ZSTD("com.github.luben.zstd", "chunk.tier"),
   GUAVA_NET("com.google.common.net", "common"),
   RATIS("org.apache.ratis", "master.ratis"),
   ROCKSDB("org.rocksdb", "storage.rocksdb", "master.tables.rocksdb"),

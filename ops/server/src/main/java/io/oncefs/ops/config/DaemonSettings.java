@@ -14,6 +14,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.config.Rule;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.http.LogLevels;
+import io.oncefs.ops.keys.KeySettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -205,6 +206,11 @@ public final class DaemonSettings {
             Math.max(256 << 10, own.getBytes("writer-table-bytes") / count));
     return with(
         shared, "queue-bytes", Math.max(queueMin, queue / count * own.getInt("shards") / shards));
+  }
+
+  /** Returns where the keys of images are. */
+  public KeySettings keys() {
+    return KeySettings.of(config.getConfig("oncefs.chunkserver"), clusterFile());
   }
 
   /** Returns the file with the keys of the tiers' buckets, or an empty string if there is none. */

@@ -5,8 +5,10 @@ import com.typesafe.config.ConfigFactory;
 import io.oncefs.chunk.ChunkConfig;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.ops.http.BuildVersion;
+import io.oncefs.ops.keys.KeySettings;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** Builds the configurations of the servers of a cluster on loopback, with small memory budgets. */
 public final class ServerSettings {
@@ -46,6 +48,10 @@ public final class ServerSettings {
                 directory.toString(),
                 "oncefs.chunkserver.memory",
                 "64 MiB")));
+  }
+
+  public KeySettings keys() {
+    return KeySettings.of(with(Map.of()).getConfig("oncefs.chunkserver"), Optional.empty());
   }
 
   private Config with(Map<String, String> values) {

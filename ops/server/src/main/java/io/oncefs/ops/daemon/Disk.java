@@ -8,6 +8,7 @@ import io.oncefs.chunk.NodeStatus;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.tier.BucketClient;
+import io.oncefs.chunk.tier.KeyService;
 import io.oncefs.ops.http.view.DiskRow;
 import io.oncefs.ops.http.view.ReadinessCheck;
 import io.oncefs.runtime.FaultHandler;
@@ -47,10 +48,11 @@ final class Disk {
   }
 
   /** Opens the store and serves it. If this throws, the disk has no server. */
-  void start(BucketClient buckets, FaultHandler faults, Consumer<String> onRejected)
+  void start(
+      BucketClient buckets, KeyService keys, FaultHandler faults, Consumer<String> onRejected)
       throws IOException {
     try {
-      started.complete(ChunkServer.start(config, buckets, faults, onRejected));
+      started.complete(ChunkServer.start(config, buckets, keys, faults, onRejected));
     } finally {
       started.complete(null);
     }

@@ -3,8 +3,11 @@ package io.oncefs.ops.daemon;
 import io.oncefs.chunk.ChunkConfig;
 import io.oncefs.chunk.ChunkServer;
 import io.oncefs.chunk.store.StoreException;
+import io.oncefs.chunk.tier.KeyService;
 import io.oncefs.ops.bucket.S3BucketClient;
 import io.oncefs.ops.http.view.ReadinessCheck;
+import io.oncefs.ops.keys.ConfiguredKeys;
+import io.oncefs.ops.keys.KeySettings;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DirectoryInUse;
 import java.io.IOException;
@@ -25,12 +28,18 @@ final class Disks {
 
   private final List<Disk> all;
   private final S3BucketClient buckets;
+  private final KeyService keys;
   private final FaultHandler faults;
   private final Consumer<String> onRejected;
 
-  private Disks(List<ChunkConfig> configs, FaultHandler faults, Consumer<String> onRejected) {
+  private Disks(
+      List<ChunkConfig> configs,
+      KeySettings keys,
+      FaultHandler faults,
+      Consumer<String> onRejected) {
     this.all = configs.stream().map(Disk::new).toList();
     this.buckets = new S3BucketClient(configs.get(0).node().tiers());
+    this.keys = new ConfiguredKeys(keys, "");
     this.faults = faults;
     this.onRejected = onRejected;
   }
@@ -42,9 +51,10 @@ final class Disks {
    * @param onRejected receives the reason why the masters refuse the last disk
    * @throws IOException if no store opens, or if a port is in use
    */
-  static Disks start(List<ChunkConfig> configs, FaultHandler faults, Consumer<String> onRejected)
+  static Disks start(
+      List<ChunkConfig> configs, KeySettings keys, FaultHandler faults, Consumer<String> onRejected)
       throws IOException {
-    Disks disks = new Disks(configs, faults, onRejected);
+    Disks disks = new Disks(configs, keys, faults, onRejected);
     try {
       for (Disk each : disks.all) {
         disks.start(each);
@@ -59,7 +69,10 @@ final class Disks {
   private void start(Disk disk) throws IOException {
     try {
       disk.start(
-          buckets, (what, cause) -> fault(disk, what, cause), reason -> rejected(disk, reason));
+          buckets,
+          keys,
+          (what, cause) -> fault(disk, what, cause),
+          reason -> rejected(disk, reason));
     } catch (StoreException unusable) {
       // A disk that another process serves is a mistake in the configuration.
       if (unusable.getCause() instanceof DirectoryInUse

@@ -11,6 +11,7 @@ import io.oncefs.ops.http.pages.AdminPages;
 import io.oncefs.ops.http.view.ChunkserverView;
 import io.oncefs.ops.http.view.DiskRow;
 import io.oncefs.ops.http.view.ReadinessCheck;
+import io.oncefs.ops.keys.KeySettings;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;
@@ -86,7 +87,12 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
       ChunkConfig config, String configuration, FaultHandler faults, Consumer<String> onRejected)
       throws IOException {
     return start(
-        List.of(config), configuration, new AdminGuard("", caller -> false), faults, onRejected);
+        List.of(config),
+        KeySettings.NONE,
+        configuration,
+        new AdminGuard("", caller -> false),
+        faults,
+        onRejected);
   }
 
   /**
@@ -100,12 +106,13 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
    */
   public static RunningChunkserver start(
       List<ChunkConfig> configs,
+      KeySettings keys,
       String configuration,
       AdminGuard guard,
       FaultHandler faults,
       Consumer<String> onRejected)
       throws IOException {
-    Disks disks = Disks.start(configs, faults, onRejected);
+    Disks disks = Disks.start(configs, keys, faults, onRejected);
     try {
       return new RunningChunkserver(disks, configuration, guard, new RealHost(faults));
     } catch (IOException | RuntimeException failed) {

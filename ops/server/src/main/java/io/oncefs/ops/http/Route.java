@@ -54,7 +54,7 @@ public enum Route {
   TIERS(
       Kind.MASTER_PAGE,
       "/v1/tiers",
-      "The tiers with their bytes, backlog and errors, as `oncefs tier ls` shows them."),
+      "The tiers and the keys, as `oncefs tier ls` and `oncefs key ls` show them."),
   RAFT_STATUS(
       Kind.MASTER_PAGE,
       "/raft/status",

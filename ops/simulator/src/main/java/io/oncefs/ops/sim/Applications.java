@@ -51,6 +51,7 @@ final class Applications {
     TierWorkload tiers = null;
     if (scenario.has(Feature.TIERS) || scenario.has(Feature.CODES)) {
       tiers = add(new TierWorkload(cluster, run, features, paths));
+      add(tiers.keys());
     }
     restore =
         scenario.has(Feature.RESTORE)

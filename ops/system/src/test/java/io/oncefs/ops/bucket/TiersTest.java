@@ -22,6 +22,7 @@ import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -228,5 +229,69 @@ class TiersTest {
     assertTrue(isIn("replicated", fs, "/logs/app"));
     exits(0, "tier rm archive --abandon");
     assertRecords(fs, "/logs/app", 12);
+  }
+
+  @Test
+  void aLogIsCompressedAndEncryptedUntilItsKeyIsDestroyed() throws Exception {
+    Path keyFile = directory.resolve("keys");
+    Path credentials =
+        Files.writeString(
+            directory.resolve("credentials"), FakeS3.credentials("archive", FakeS3.KEY_ID));
+    Map<String, String> settings =
+        Map.of(
+            "oncefs.chunkserver.tier-credentials",
+            credentials.toString(),
+            "oncefs.chunkserver.key-file",
+            keyFile.toString());
+    String here = " -Doncefs.chunkserver.key-file=" + keyFile;
+    String elsewhere = here + "-copy";
+    byte[] log = "a private line\n".repeat(20_000).getBytes(StandardCharsets.UTF_8);
+    try (LocalCluster started =
+            TestCluster.start(new DeploymentHome(directory.resolve("home")), 1, 3, settings);
+        OnceFs fs = OnceFs.connect(started.masters())) {
+      cluster = started;
+      exits(0, "tier set archive s3://cold/once --min-size 1K --endpoint " + store.endpoint());
+      fs.append("/logs/app", log);
+      fs.finish("/logs/app");
+      String policy = "policy set /logs --tier archive --compress --key logs";
+      assertTrue(exits(2, policy).err().contains("no key named logs"));
+      assertTrue(exits(5, "key create logs" + elsewhere).err().contains("to every chunkserver"));
+      exits(0, "key create logs" + here);
+      assertTrue(
+          exits(2, "key create other" + here + "-empty")
+              .err()
+              .contains("lacks version 1 of the key logs"));
+      exits(0, "policy set /logs --tier archive --after 1d");
+      exits(0, "snapshot create /logs /before");
+      exits(0, policy + " --after 0s");
+      CommandResult.run(
+          ("snapshot restore --force /before -m " + cluster.masters()).split(" ", -1));
+      assertEquals("logs", fs.storagePolicy("/logs").orElseThrow().policy().key());
+      until(() -> isIn("archive", fs, "/logs/app"));
+      JsonNode stat = exits(0, "stat /logs/app -o json").json();
+      assertEquals("logs", stat.get("keys").asText());
+      assertEquals(tier().get("bytes"), stat.get("tierStoredBytes"));
+      assertEquals(log.length, tier().get("logicalBytes").asLong());
+      assertTrue(tier().get("bytes").asLong() < log.length / 100);
+      exits(5, "policy set /logs --tier archive --after 1d");
+
+      assertTrue(exits(5, "key rotate logs" + elsewhere).err().contains("is unavailable"));
+      exits(0, "key rotate logs" + here);
+      until(
+          () ->
+              CommandResult.run(
+                          ("key retire logs --erase -m " + cluster.masters() + here).split(" ", -1))
+                      .exit()
+                  == 0);
+      assertArrayEquals(log, fs.open("/logs/app").readAllBytes());
+
+      Files.move(keyFile, directory.resolve("away"));
+      untilHealthNames("version 2 of the key logs is unavailable");
+      Files.move(directory.resolve("away"), keyFile);
+      exits(2, "key destroy logs" + here);
+      exits(0, "key destroy logs --yes" + here);
+      untilHealthNames("KEY_DESTROYED");
+      assertFalse(Files.readString(keyFile).contains("="));
+    }
   }
 }

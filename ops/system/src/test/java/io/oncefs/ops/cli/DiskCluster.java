@@ -14,6 +14,7 @@ import io.oncefs.ops.daemon.ChunkStores;
 import io.oncefs.ops.daemon.RunningChunkserver;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.view.ReadinessCheck;
+import io.oncefs.ops.keys.KeySettings;
 import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,6 +76,7 @@ public final class DiskCluster implements AutoCloseable {
     RunningChunkserver started =
         RunningChunkserver.start(
             new DaemonSettings(configs.get(server)).disks(),
+            KeySettings.NONE,
             "",
             new AdminGuard("", caller -> false),
             (what, cause) -> faults.add(what),

@@ -16,7 +16,9 @@ import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -115,6 +117,8 @@ record EveryRequest(
         new Batch(List.of(record), Slice.EMPTY),
         new MasterRequest.Stat(path),
         new MirrorStep.Promote(false),
+        new KeyVersion("logs", 1),
+        ImageEncoding.PLAIN,
         new RequestId(new Id128(7, 7), NUMBERS.incrementAndGet()));
   }
 

@@ -7,6 +7,7 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.core.tiers.KeyIndex;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.tiers.TierTables;
 import io.oncefs.master.core.tiers.TierTables.ObjectKey;
@@ -16,11 +17,14 @@ import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.ImageStep;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.ImageRow;
+import io.oncefs.master.model.row.KeyRow;
 import io.oncefs.master.model.row.TierRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyStatus;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +53,8 @@ public final class ChunkImages {
   private final Table<ChunkId, ImageRow> uploads;
   private final Table<ObjectKey, Present> garbage;
   private final Table<ChunkId, Present> freed;
+  private final Table<KeyVersion, KeyRow> keys;
+  private final KeyIndex keyIndex;
   private final TierIndex index;
   private final ChunkIndex chunkIndex;
   private final StripeRows stripes;
@@ -62,6 +68,8 @@ public final class ChunkImages {
     this.uploads = tables.table(TierTables.UPLOADS);
     this.garbage = tables.table(TierTables.GARBAGE);
     this.freed = tables.table(TierTables.FREED);
+    this.keys = tables.table(TierTables.KEYS);
+    this.keyIndex = new KeyIndex(tables::table);
     this.index = new TierIndex(tables::table);
     this.chunkIndex = new ChunkIndex(tables::table);
     this.stripes = new StripeRows(tables, chunks, replicaCommands);
@@ -98,7 +106,13 @@ public final class ChunkImages {
   private boolean apply(ImageStep step, ChunkRow row) {
     ImageRow stated =
         new ImageRow(
-            step.tier(), step.id().attempt(), step.bytes(), step.kind() == ImageStep.Kind.DAMAGED);
+            step.tier(),
+            step.id().attempt(),
+            step.bytes(),
+            step.kind() == ImageStep.Kind.DAMAGED,
+            step.encoding(),
+            counters.supports(FeatureLevel.V9) ? row.sealedLength() : 0);
+    KeyVersion key = step.encoding().key();
     ErasureCode code = stated.code();
     boolean isUpload = names(uploads.get(row.id()), step);
     boolean isImage = names(images.get(row.id()), step);
@@ -109,6 +123,7 @@ public final class ChunkImages {
           case RELEASE ->
               (isUpload || isImage)
                   && (code == null || isImage || stripes.canCreate(step, code, code.fragments()))
+                  && (key == null || keyIndex.is(key, KeyStatus.State.ACTIVE))
                   && !index.isRestored(stated)
                   && !chunkIndex.holdsWriterTable(row);
           case DROP ->
@@ -132,7 +147,7 @@ public final class ChunkImages {
         abandonUpload(row.id());
         long attempt =
             code == null ? counters.getAndIncrement(Counter.NEXT_ORDER) : stripes.allocate(code);
-        uploads.put(row.id(), new ImageRow(step.tier(), attempt, 0, false));
+        uploads.put(row.id(), ImageRow.ofUpload(step.tier(), attempt));
       }
       case CANCEL -> {
         abandonUpload(row.id());
@@ -161,7 +176,7 @@ public final class ChunkImages {
     ErasureCode code = image.code();
     if (code != null && index.tier(code.name()) == null) {
       counters.add(Counter.TIERS, 1);
-      tiers.put(code.name(), new TierRow(Tier.of(code, Tier.MIN_CHUNK_BYTES_DEFAULT), 0, 0, 0));
+      tiers.put(code.name(), TierRow.empty(Tier.of(code, Tier.MIN_CHUNK_BYTES_DEFAULT)));
     }
     if (code != null && names(uploads.get(row.id()), step)) {
       uploads.delete(row.id());
@@ -210,12 +225,28 @@ public final class ChunkImages {
     if (previous != null) {
       images.delete(chunk);
       tiers.put(previous.tier(), index.existing(previous.tier()).plus(-1, previous));
+      countUse(previous.encoding().key(), -1);
     }
     if (image != null) {
       images.put(chunk, image);
       tiers.put(image.tier(), index.existing(image.tier()).plus(1, image));
+      countUse(image.encoding().key(), 1);
     }
     return previous;
+  }
+
+  /** Restored masters may find an image with a version that was created after their backup. */
+  private void countUse(@Nullable KeyVersion key, int images) {
+    if (key != null) {
+      KeyRow row = keys.get(key);
+      if (row == null) {
+        boolean destroyed =
+            keyIndex.current(key.name()) == null && !keyIndex.versions(key.name()).isEmpty();
+        row =
+            new KeyRow(key, destroyed ? KeyStatus.State.DESTROYED : KeyStatus.State.ACTIVE, "", 0);
+      }
+      keys.put(key, row.plus(images));
+    }
   }
 
   private void discard(ChunkId chunk, @Nullable ImageRow object) {

@@ -221,7 +221,8 @@ public final class ChunkIndex {
         new ImageId(chunk.id(), image.attempt()),
         decision(chunk).at(),
         image.bytes(),
-        fragments);
+        fragments,
+        image.encoding());
   }
 
   /** Returns all files that refer to a chunk, including deleted ones. */

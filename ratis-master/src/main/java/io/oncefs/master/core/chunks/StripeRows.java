@@ -71,7 +71,8 @@ final class StripeRows {
   void create(ImageStep step, ErasureCode code, Position sealedAt) {
     for (int index = 0; index < code.fragments(); index++) {
       ChunkDescription chunk =
-          new Fragment(step.id(), sealedAt, step.bytes(), code, index).describe(List.of());
+          new Fragment(step.id(), sealedAt, step.bytes(), code, index, !step.encoding().isPlain())
+              .describe(List.of());
       StoredFragment stored = step.fragments().get(index);
       List<Replica> replicas = Stream.ofNullable(stored.replica()).toList();
       ChunkRow.Decision decision =

@@ -98,6 +98,8 @@ final class ChangeAccess {
     simple(TierChange.SetTier.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(
         TierChange.RemoveTier.class, (c, check) -> check.require(false, "is not an administrator"));
+    simple(
+        TierChange.ChangeKey.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(FileChange.SetPermission.class, ChangeAccess::setPermission);
     simple(IssueToken.class, ChangeAccess::issueToken);
     rule(RenewToken.class, (c, check, namespace) -> ownsToken(c.id(), check, namespace));

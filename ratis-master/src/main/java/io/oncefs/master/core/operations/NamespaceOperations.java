@@ -89,6 +89,7 @@ public final class NamespaceOperations {
           row(TierChange.SetTier.class, Alters.NOTHING, new TierOperations.Define()),
           row(TierChange.RemoveTier.class, Alters.NOTHING, new TierOperations.Remove()),
           row(TierChange.ConfirmRestore.class, Alters.NOTHING, new TierOperations.Confirm()),
+          row(TierChange.ChangeKey.class, Alters.NOTHING, new ChangeKeyOperation()),
           row(FileChange.SetPermission.class, Alters.PERMISSIONS, new SetPermissionOperation()),
           row(SecurityChange.IssueToken.class, Alters.NOTHING, new TokenOperations.Issue()),
           row(SecurityChange.RenewToken.class, Alters.NOTHING, new TokenOperations.Renew()),

@@ -9,6 +9,7 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.core.servers.Registry;
+import io.oncefs.master.core.tiers.KeyIndex;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.tiers.TierTables;
 import io.oncefs.master.core.tiers.TierTables.ObjectKey;
@@ -29,6 +30,7 @@ import io.oncefs.protocol.TierChange.SetTier;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import java.util.List;
 import java.util.Objects;
@@ -98,7 +100,7 @@ final class TierOperations {
               Code.LIMIT, "a cluster has at most " + Tier.COUNT_MAX + " tiers", Tier.COUNT_MAX);
         }
         context.counters().add(Counter.TIERS, 1);
-        row = new TierRow(tier, 0, 0, 0);
+        row = TierRow.empty(tier);
       } else if (!row.tier().url().equals(tier.url())
           && (row.images() > 0 || hasLeftovers(tier.name(), context))) {
         return new Refused(
@@ -109,11 +111,7 @@ final class TierOperations {
                 + row.tier().url()
                 + "; to move them, define another tier and change the policies");
       }
-      context
-          .namespace()
-          .tables()
-          .table(TierTables.TIERS)
-          .put(tier.name(), new TierRow(tier, row.images(), row.bytes(), row.damaged()));
+      context.namespace().tables().table(TierTables.TIERS).put(tier.name(), row.with(tier));
       return DONE;
     }
   }
@@ -194,14 +192,30 @@ final class TierOperations {
     @Override
     public @Nullable String problemWith(SetPolicy change) {
       Policy policy = change.policy();
-      return policy != null && policy.afterMillis() < 0
-          ? "the age of a policy must not be negative"
-          : null;
+      if (policy == null) {
+        return null;
+      } else if (!policy.isPlain() && policy.tier().equals(Tier.REPLICATED)) {
+        return "replicas can be neither compressed nor encrypted; name a tier or a code";
+      } else if (!policy.key().isEmpty() && !KeyVersion.isName(policy.key())) {
+        return KeyVersion.NAME_RULE;
+      }
+      return policy.afterMillis() < 0 ? "the age of a policy must not be negative" : null;
     }
 
     @Override
     public Result apply(SetPolicy change, FileRow found, OperationContext context, Stamp now) {
       Policy policy = change.policy();
+      if (policy != null
+          && !policy.key().isEmpty()
+          && new KeyIndex(context.namespace().tables()::table).current(policy.key()) == null) {
+        return new Refused(
+            Code.INVALID,
+            "there is no key named "
+                + policy.key()
+                + "; create it with `oncefs key create "
+                + policy.key()
+                + "`");
+      }
       ErasureCode code = policy == null ? null : ErasureCode.named(policy.tier());
       Refused refusal = code == null ? null : use(code, context);
       if (refusal != null) {
@@ -239,7 +253,7 @@ final class TierOperations {
         context.counters().add(Counter.TIERS, 1);
         tables
             .table(TierTables.TIERS)
-            .put(code.name(), new TierRow(Tier.of(code, Tier.MIN_CHUNK_BYTES_DEFAULT), 0, 0, 0));
+            .put(code.name(), TierRow.empty(Tier.of(code, Tier.MIN_CHUNK_BYTES_DEFAULT)));
       }
       return null;
     }

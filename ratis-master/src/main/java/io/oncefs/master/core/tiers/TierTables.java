@@ -5,10 +5,12 @@ import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.log.codec.TierCodecs;
 import io.oncefs.master.model.row.ImageRow;
+import io.oncefs.master.model.row.KeyRow;
 import io.oncefs.master.model.row.TierRow;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 
 /** Defines the tables of tiers and images. */
 public final class TierTables {
@@ -46,6 +48,18 @@ public final class TierTables {
    */
   public static final TableSpec<ChunkId, Present> FREED =
       new TableSpec<>("freed-spared-chunks", Keys.CHUNK, Keys.PRESENT);
+
+  /** The versions of the keys that encrypt images. */
+  public static final TableSpec<KeyVersion, KeyRow> KEYS =
+      new TableSpec<>(
+          "image-keys",
+          KeyCodecs.pair(
+              KeyCodecs.text(),
+              KeyCodecs.unsignedLong(),
+              (name, number) -> new KeyVersion(name, Math.toIntExact(number)),
+              KeyVersion::name,
+              key -> (long) key.number()),
+          TierCodecs.KEY);
 
   private TierTables() {}
 

@@ -5,6 +5,7 @@ import static io.oncefs.common.Checks.invariant;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.command.Candidate;
@@ -25,8 +26,10 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.UploadImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.List;
@@ -52,6 +55,7 @@ final class ChunkMove {
   private static final int RECALLS_PER_SERVER = 2;
 
   private final TierContext context;
+  private final KeyMonitor keys;
   private final State state;
   private final ChunkRow row;
   private final Position sealedAt;
@@ -63,13 +67,19 @@ final class ChunkMove {
    * What the tables say about a sealed chunk.
    *
    * @param goal the tier where it belongs; null if it should be replicated
+   * @param encoding how a new image must be stored; null if its key no longer exists
+   * @param met whether it has an image that need not be written again
+   * @param undescribed whether it has an image whose encoding can and must be found out
    * @param reliable whether the image is intact, and was verified since the last metadata restore
    */
   record State(
       ChunkRow row,
       FileOptions options,
       @Nullable Tier goal,
+      @Nullable ImageEncoding encoding,
       @Nullable ImageLocation image,
+      boolean met,
+      boolean undescribed,
       boolean damaged,
       boolean reliable,
       @Nullable ImageRow upload) {
@@ -83,7 +93,9 @@ final class ChunkMove {
       }
       TierIndex tiers = new TierIndex(rows);
       // Appends must never need the bucket.
-      TierRow goal = chunks.holdsWriterTable(row) ? null : tiers.tier(goals.of(row));
+      StorageGoal.Goal wanted =
+          chunks.holdsWriterTable(row) ? StorageGoal.Goal.REPLICATED : goals.goalOf(row);
+      TierRow goal = tiers.tier(wanted.tier());
       ImageLocation image = chunks.locateImage(row);
       ImageRow stored = tiers.image(chunk);
       boolean damaged = image != null && !tiers.hasIntactImage(chunk);
@@ -91,7 +103,12 @@ final class ChunkMove {
           row,
           owner.options(),
           goal == null ? null : goal.tier(),
+          goals.encodingFor(wanted),
           image,
+          stored != null && goals.isMet(wanted, stored),
+          stored != null
+              && !stored.encoding().known()
+              && Counters.level(rows).includes(FeatureLevel.V9),
           damaged,
           stored != null && !damaged && !tiers.isRestored(stored),
           tiers.upload(chunk));
@@ -104,12 +121,13 @@ final class ChunkMove {
       if (image == null) {
         return goal;
       }
-      return image.tier().equals(goal) && row.replicas().isEmpty() ? null : image.tier();
+      return met && row.replicas().isEmpty() ? null : image.tier();
     }
   }
 
-  ChunkMove(TierContext context, State state, Runnable done) {
+  ChunkMove(TierContext context, KeyMonitor keys, State state, Runnable done) {
     this.context = context;
+    this.keys = keys;
     this.state = state;
     this.row = state.row();
     this.sealedAt = Objects.requireNonNull(row.decision()).at();
@@ -128,15 +146,14 @@ final class ChunkMove {
     ImageRow upload = state.upload();
     if (check && image != null) {
       verify(image, () -> onIntact(image));
+    } else if (image != null && state.undescribed() && !state.damaged()) {
+      describe(image);
     } else if (upload != null && (goal == null || state.pendingTier() == null)) {
       logIf(
           true, ImageStep.of(Kind.CANCEL, upload.tier(), new ImageId(row.id(), upload.attempt())));
     } else if (state.pendingTier() == null) {
       done.run();
-    } else if (image != null
-        && image.tier().equals(goal)
-        && state.reliable()
-        && !context.isUnrepairable(image)) {
+    } else if (image != null && state.met() && state.reliable() && !context.isUnrepairable(image)) {
       verify(image, () -> logIf(isComplete(image), ImageStep.of(Kind.RELEASE, image)));
     } else if (holders.isEmpty()) {
       recall();
@@ -147,6 +164,30 @@ final class ChunkMove {
     } else {
       done.run();
     }
+  }
+
+  /** Records how an adopted image is stored. */
+  private void describe(ImageLocation image) {
+    if (live.isEmpty()) {
+      done.run();
+      return;
+    }
+    context.call(
+        live.get(0),
+        new ChunkRequest.DescribeImage(image),
+        reply -> {
+          if (reply instanceof ChunkReply.Encoding found) {
+            logIf(true, ImageStep.of(Kind.INTACT, image.withEncoding(found.encoding())));
+          } else {
+            verify(image, done);
+          }
+        });
+  }
+
+  /** Whether the chunk needs no new image, or one whose key works. */
+  private boolean canEncode() {
+    ImageEncoding encoding = state.encoding();
+    return encoding != null && keys.allows(encoding);
   }
 
   /**
@@ -173,6 +214,11 @@ final class ChunkMove {
   }
 
   private void beginUpload(Tier tier, ServerRow source) {
+    if (!canEncode()) {
+      done.run();
+      return;
+    }
+    ImageEncoding encoding = Objects.requireNonNull(state.encoding());
     ErasureCode code = tier.code();
     List<ServerRow> targets =
         code == null ? List.of() : StripeEncoding.place(context, code, sealedAt.length());
@@ -189,10 +235,11 @@ final class ChunkMove {
             done.run();
           } else if (code == null) {
             upload(
-                new UploadImage(tier, new ImageId(row.id(), upload.attempt()), sealedAt), source);
+                new UploadImage(tier, new ImageId(row.id(), upload.attempt()), sealedAt, encoding),
+                source);
           } else {
             new StripeEncoding(context, tier, source, reply -> onReplicaFailed(source, reply), done)
-                .start(new ImageId(row.id(), upload.attempt()), sealedAt, targets);
+                .start(new ImageId(row.id(), upload.attempt()), sealedAt, encoding, targets);
           }
         });
   }
@@ -204,7 +251,13 @@ final class ChunkMove {
         reply -> {
           if (reply instanceof ChunkReply.Images stored && stored.images().size() == 1) {
             ImageLocation image =
-                new ImageLocation(task.tier(), task.id(), sealedAt, stored.images().get(0).bytes());
+                new ImageLocation(
+                    task.tier(),
+                    task.id(),
+                    sealedAt,
+                    stored.images().get(0).bytes(),
+                    List.of(),
+                    task.encoding());
             verifyUpload(image, source);
           } else {
             onReplicaFailed(source, reply);
@@ -240,6 +293,7 @@ final class ChunkMove {
   /** Checks the chunk's own image, and logs it if it has become damaged. */
   private void verify(ImageLocation image, Runnable ifIntact) {
     if (live.isEmpty()
+        || !keys.allows(image.encoding())
         || context.health(image.tier().name()).isFailing(ChunkRequest.ListImages.class)) {
       done.run();
       return;
@@ -284,6 +338,8 @@ final class ChunkMove {
         || state.damaged()
         || copying
         || target == null
+        || !keys.allows(image.encoding())
+        || !canEncode()
         || context.health(image.tier().name()).isFailing(ChunkRequest.ListImages.class)) {
       done.run();
     } else if (image.tier().isCode()) {

@@ -23,6 +23,7 @@ final class ChunkMover {
   private static final int STARTS_PER_TICK = 100;
 
   private final TierContext context;
+  private final KeyMonitor keys;
 
   /** The waiting chunks, each with whether its image must be checked. */
   private final Map<ChunkId, Boolean> queued = new LinkedHashMap<>();
@@ -32,8 +33,9 @@ final class ChunkMover {
   private int startsLeft;
   private boolean starting;
 
-  ChunkMover(TierContext context) {
+  ChunkMover(TierContext context, KeyMonitor keys) {
     this.context = context;
+    this.keys = keys;
   }
 
   /**
@@ -82,6 +84,7 @@ final class ChunkMover {
       running.add(chunk);
       new ChunkMove(
               context,
+              keys,
               state,
               () -> {
                 invariant(running.remove(chunk), "the move of %s has ended twice", chunk);

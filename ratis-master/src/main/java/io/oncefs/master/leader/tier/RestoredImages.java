@@ -14,6 +14,7 @@ import io.oncefs.protocol.ChunkReply.StoredImage;
 import io.oncefs.protocol.ChunkRequest.RecallImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.Tier;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -125,18 +126,24 @@ final class RestoredImages {
     } else if (recalling) {
       recall(live.get(0), object, end);
     } else {
-      adopt(
-          live.get(0),
-          new ImageLocation(
-              tier, object.id(), Objects.requireNonNull(chunk.decision()).at(), object.bytes()),
-          end);
+      adopt(live.get(0), locate(tier, object, Objects.requireNonNull(chunk.decision()).at()), end);
     }
+  }
+
+  static ImageLocation locate(Tier tier, StoredImage object, Position sealedAt) {
+    return new ImageLocation(
+        tier, object.id(), sealedAt, object.bytes(), List.of(), ImageEncoding.UNKNOWN);
+  }
+
+  /** Whether the whole bucket was listed, and no object waits to be recalled or adopted. */
+  boolean isDone() {
+    return swept && toRecall.isEmpty() && toAdopt.isEmpty();
   }
 
   private void recall(ServerRow server, StoredImage object, Consumer<Boolean> end) {
     context.run(
         server,
-        new RecallImage(new ImageLocation(tier, object.id(), Position.ZERO, object.bytes())),
+        new RecallImage(locate(tier, object, Position.ZERO)),
         reply -> {
           if (reply instanceof ChunkReply.Done) {
             recalled.put(object.id().chunk(), new Replica(server.store(), server.generation()));

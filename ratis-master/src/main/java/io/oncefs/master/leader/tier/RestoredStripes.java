@@ -20,6 +20,7 @@ import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.FragmentLocation;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayDeque;
@@ -149,7 +150,8 @@ final class RestoredStripes {
             ? !recalled.containsKey(chunk.id())
             : context.read(
                 rows ->
-                    Counters.level(rows).includes(FeatureLevel.V6)
+                    Counters.level(rows)
+                            .includes(stripe.sample.framed() ? FeatureLevel.V9 : FeatureLevel.V6)
                         && !new TierIndex(rows).hasIntactImage(chunk.id()));
     List<ServerRow> live = wanted && stripe.hasEnough() ? context.liveServers() : List.of();
     if (live.isEmpty()) {
@@ -218,7 +220,8 @@ final class RestoredStripes {
         sample.image(),
         sample.sealedAt(),
         sample.imageBytes(),
-        fragments);
+        fragments,
+        sample.framed() ? ImageEncoding.UNKNOWN : ImageEncoding.PLAIN);
   }
 
   private void adopt(ImageLocation image) {

@@ -12,6 +12,7 @@ import io.oncefs.protocol.FragmentLocation;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class StripeEncoding {
   }
 
   /** Writes the stripe with this id to these stores. */
-  void start(ImageId id, Position sealedAt, List<ServerRow> targets) {
+  void start(ImageId id, Position sealedAt, ImageEncoding encoding, List<ServerRow> targets) {
     invariant(
         targets.stream().map(ServerRow::chunkserver).distinct().count() == targets.size(),
         "two fragments of %s would share a chunkserver",
@@ -85,7 +86,7 @@ final class StripeEncoding {
                         List.of(
                             new ReplicaLocation(each.store(), each.generation(), each.address()))))
             .toList();
-    ImageLocation plan = new ImageLocation(tier, id, sealedAt, 0, fragments);
+    ImageLocation plan = new ImageLocation(tier, id, sealedAt, 0, fragments, encoding);
     context.call(
         source,
         new ChunkRequest.EncodeImage(plan),

@@ -39,6 +39,7 @@ final class TierContext {
   private final Tiering.Environment environment;
   private final Map<String, TierHealth> health = new HashMap<>();
   private boolean ended;
+  private long adoptions;
 
   TierContext(Tiering.Environment environment) {
     this.environment = environment;
@@ -121,7 +122,18 @@ final class TierContext {
   }
 
   void propose(List<ImageStep> steps, Consumer<Boolean> then) {
-    propose(new Command.ChangeImages(steps), then);
+    boolean adopts = steps.stream().anyMatch(each -> each.kind() == ImageStep.Kind.ADOPT);
+    propose(
+        new Command.ChangeImages(steps),
+        applied -> {
+          adoptions += adopts ? 1 : 0;
+          then.accept(applied);
+        });
+  }
+
+  /** Returns a number that grows whenever an image from before a restore may have been adopted. */
+  long adoptions() {
+    return adoptions;
   }
 
   /** Runs a task, and records in the tier's health whether the bucket has failed. */

@@ -59,7 +59,8 @@ final class TierHealth {
   private static boolean isOfBucket(Refused refused) {
     return refused.code() == Code.UNAVAILABLE
         && (refused.detail() == TierTask.BUCKET_FAILED
-            || refused.detail() == TierTask.OBJECT_REFUSED);
+            || refused.detail() == TierTask.OBJECT_REFUSED
+            || refused.detail() == TierTask.KEY_FAILED);
   }
 
   private void fail(

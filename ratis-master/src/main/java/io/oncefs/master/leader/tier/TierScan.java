@@ -8,6 +8,7 @@ import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.master.tables.Cursor;
+import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +51,13 @@ final class TierScan {
   private static final class Totals {
     private final Map<String, Long> backlogBytes = new HashMap<>();
     private final Set<String> destinations = new HashSet<>();
+    private final Map<String, Set<String>> keys = new HashMap<>();
+    private final Set<String> lackingKey = new HashSet<>();
     private long replicatedBytes;
+    private boolean undescribed;
+
+    /** {@link TierContext#adoptions} when the round began. */
+    private long adoptions;
   }
 
   TierScan(TierContext context, ChunkMover mover, TailRetirement tails) {
@@ -79,11 +87,29 @@ final class TierScan {
     return totals == null ? -1 : totals.replicatedBytes;
   }
 
+  /**
+   * Whether the last round found a chunk that belongs in the tier, and whose key no longer exists.
+   */
+  boolean lacksKey(String tier) {
+    return totals != null && totals.lackingKey.contains(tier);
+  }
+
+  /** Returns the names of the keys that the last round found in a tier. */
+  List<String> keysIn(String tier) {
+    return totals == null ? List.of() : List.copyOf(totals.keys.getOrDefault(tier, Set.of()));
+  }
+
+  /** Whether the encoding of every image is known to be recorded. */
+  boolean hasDescribedAll() {
+    return totals != null && !totals.undescribed && totals.adoptions == context.adoptions();
+  }
+
   void tick() {
     long now = context.nanos();
     if (next == null && now - dueNanos >= 0) {
       next = new ChunkId(1);
       partial = new Totals();
+      partial.adoptions = context.adoptions();
       startNanos = now;
       rechecking = now - recheckDueNanos >= 0;
       recheckDueNanos = rechecking ? now + RECHECK_NANOS : recheckDueNanos;
@@ -146,11 +172,22 @@ final class TierScan {
     if (pending != null) {
       partial.backlogBytes.merge(pending.name(), row.sealedLength(), Long::sum);
       if (goal != null) {
-        partial.destinations.add(goal.name());
+        (state.encoding() == null ? partial.lackingKey : partial.destinations).add(goal.name());
       }
     }
     boolean check = rechecking && state.damaged();
-    if (pending != null || check || state.upload() != null) {
+    ImageLocation image = state.image();
+    if (image != null && image.encoding().key() != null) {
+      partial
+          .keys
+          .computeIfAbsent(image.tier().name(), tier -> new TreeSet<>())
+          .add(image.encoding().keyName());
+    }
+    partial.undescribed |= state.undescribed();
+    if (pending != null
+        || check
+        || (state.undescribed() && !state.damaged())
+        || state.upload() != null) {
       mover.add(row.id(), check);
     }
   }

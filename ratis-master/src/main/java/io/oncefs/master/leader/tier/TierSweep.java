@@ -1,6 +1,7 @@
 package io.oncefs.master.leader.tier;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.Position;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.TierIndex;
@@ -178,7 +179,7 @@ final class TierSweep {
       } else if (fate == TierIndex.Fate.ADOPT && chunk != null) {
         if (image == null && !chunk.isOpen() && objectCounts.getOrDefault(chunk.id(), 0L) == 1) {
           // It needs no check, because it replaces nothing, and every read is checked.
-          steps.add(new ImageStep(Kind.ADOPT, tier.name(), each.id(), each.bytes(), List.of()));
+          steps.add(ImageStep.of(Kind.ADOPT, RestoredImages.locate(tier, each, Position.ZERO)));
           present.add(chunk.id());
         } else {
           restored.add(each, chunk);

@@ -9,6 +9,7 @@ import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.Counts;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.command.StoredFragment;
@@ -21,6 +22,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.Tier;
@@ -42,8 +44,11 @@ import org.jspecify.annotations.Nullable;
  * tier.
  */
 public final class Tiering {
+  private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final Environment environment;
   private final TierContext context;
+  private final KeyMonitor keys;
   private final ChunkMover mover;
   private final TierScan scan;
   private final UndefinedTiers undefinedTiers;
@@ -77,7 +82,8 @@ public final class Tiering {
   public Tiering(Environment environment) {
     this.environment = environment;
     this.context = new TierContext(environment);
-    this.mover = new ChunkMover(context);
+    this.keys = new KeyMonitor(context, context.nanos());
+    this.mover = new ChunkMover(context, keys);
     this.scan =
         new TierScan(
             context,
@@ -95,6 +101,7 @@ public final class Tiering {
   /** Runs the work that is due. Call it every few hundred milliseconds. */
   public void tick() {
     restoredStripes.tick();
+    keys.tick();
     List<TierRow> rows = tiers();
     List<Tier> tiers = rows.stream().map(TierRow::tier).toList();
     sweeps.values().removeIf(each -> !tiers.contains(each.tier()));
@@ -186,6 +193,42 @@ public final class Tiering {
     new TierProbe(context, tier, answer).start();
   }
 
+  /**
+   * Answers with the reason why a change of a key must not be logged, or with null if there is
+   * none.
+   */
+  public void check(TierChange.ChangeKey change, Consumer<@Nullable Failed> answer) {
+    if (change.action() == TierChange.ChangeKey.Action.ACTIVATE) {
+      keys.probe(change.key(), change.check(), answer);
+    } else if (change.action() == TierChange.ChangeKey.Action.RETIRE || knowsKeysInUse()) {
+      answer.accept(null);
+    } else { // The chunkservers may just have been asked for their tiers.
+      environment
+          .loop()
+          .after(
+              ANSWER_NANOS,
+              () ->
+                  answer.accept(
+                      knowsKeysInUse()
+                          ? null
+                          : new Failed(
+                              Failed.Code.INVALID,
+                              "the masters were restored, and do not know the keys of all cold"
+                                  + " chunks yet; define the tiers that the backup lacks, resolve"
+                                  + " the problems of tiers that `oncefs cluster health` reports,"
+                                  + " and try again")));
+    }
+  }
+
+  private boolean knowsKeysInUse() {
+    List<TierRow> tiers = tiers();
+    return context.read(rows -> Counters.read(rows, Counters.Counter.RESTORED_ATTEMPTS_TO)) == 0
+        || (!undefinedTiers.mayExist()
+            && restoredStripes.isEmpty()
+            && (tiers.isEmpty() || scan.hasDescribedAll())
+            && sweeps.values().stream().allMatch(each -> each.restored().isDone()));
+  }
+
   public MasterReply.Tiers status() {
     List<TierStatus> all = new ArrayList<>();
     for (TierRow each : tiers()) {
@@ -199,19 +242,22 @@ public final class Tiering {
               each.tier(),
               each.images(),
               each.bytes(),
+              each.bytes() + each.savedBytes(),
               scan.backlogBytes(name),
               each.damaged(),
               toDelete,
               error(each),
               each.damaged() > 0 ? health.damage() : "",
               sweep == null ? "" : sweep.deleter().refusal(),
-              health.warnings()));
+              health.warnings(),
+              scan.keysIn(name)));
     }
     return new MasterReply.Tiers(
         all,
         all.isEmpty() ? -1 : scan.replicatedBytes(),
         !context.mayChangeBuckets(),
-        undefinedTiers.awaited());
+        undefinedTiers.awaited(),
+        keys.status());
   }
 
   private String error(TierRow row) {
@@ -226,6 +272,9 @@ public final class Tiering {
             + hosts;
       }
     }
-    return context.health(name).error();
+    String error = context.health(name).error();
+    return error.isEmpty() && scan.lacksKey(name)
+        ? "a policy names a destroyed key, so its chunks cannot move; change that policy"
+        : error;
   }
 }

@@ -151,7 +151,10 @@ public final class FileRowCodecs {
     }
     Policy policy = saved.policy();
     if (policy != null) {
-      to.setPolicyTier(policy.tier()).setPolicyAfterMillis(policy.afterMillis());
+      to.setPolicyTier(policy.tier())
+          .setPolicyAfterMillis(policy.afterMillis())
+          .setPolicyCompress(policy.compress())
+          .setPolicyKey(policy.key());
     }
     return to.build();
   }
@@ -167,7 +170,11 @@ public final class FileRowCodecs {
         from.hasQuota() ? new Quota(from.getQuota().getNames(), from.getQuota().getBytes()) : null,
         from.getPolicyTier().isEmpty()
             ? null
-            : new Policy(from.getPolicyTier(), from.getPolicyAfterMillis()));
+            : new Policy(
+                from.getPolicyTier(),
+                from.getPolicyAfterMillis(),
+                from.getPolicyCompress(),
+                from.getPolicyKey()));
   }
 
   private static TableRows.AttributesRow write(List<Attribute> attributes) {

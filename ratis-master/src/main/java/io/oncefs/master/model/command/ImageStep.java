@@ -3,6 +3,7 @@ package io.oncefs.master.model.command;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.model.Replica;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * @param verified for {@link Kind#DROP}, the stores whose replicas were just verified
  * @param fragments the stripe that the step records or abandons, if the tier is an erasure code;
  *     otherwise empty
+ * @param encoding how the image is stored, if the step records it; otherwise plain
  */
 public record ImageStep(
     Kind kind,
@@ -20,14 +22,15 @@ public record ImageStep(
     ImageId id,
     long bytes,
     List<StoreId> verified,
-    List<StoredFragment> fragments) {
+    List<StoredFragment> fragments,
+    ImageEncoding encoding) {
   public ImageStep {
     verified = List.copyOf(verified);
     fragments = List.copyOf(fragments);
   }
 
   public ImageStep(Kind kind, String tier, ImageId id, long bytes, List<StoreId> verified) {
-    this(kind, tier, id, bytes, verified, List.of());
+    this(kind, tier, id, bytes, verified, List.of(), ImageEncoding.PLAIN);
   }
 
   /** Returns a step with the first replica of each fragment of a stripe. */
@@ -44,7 +47,13 @@ public record ImageStep(
                             .orElse(null)))
             .toList();
     return new ImageStep(
-        kind, image.tier().name(), image.id(), image.bytes(), List.of(), fragments);
+        kind,
+        image.tier().name(),
+        image.id(),
+        image.bytes(),
+        List.of(),
+        fragments,
+        image.encoding());
   }
 
   public static ImageStep of(Kind kind, String tier, ImageId id) {
@@ -52,7 +61,14 @@ public record ImageStep(
   }
 
   public static ImageStep of(Kind kind, ImageLocation image) {
-    return new ImageStep(kind, image.tier().name(), image.id(), image.bytes(), List.of());
+    return new ImageStep(
+        kind,
+        image.tier().name(),
+        image.id(),
+        image.bytes(),
+        List.of(),
+        List.of(),
+        image.encoding());
   }
 
   /** The kinds of step. */
@@ -72,7 +88,7 @@ public record ImageStep(
     ADOPT,
     /** Records that the image is damaged or missing. */
     DAMAGED,
-    /** Records that a damaged image has passed a check again. */
+    /** Records that a damaged image has passed a check again, or how an adopted one is stored. */
     INTACT,
     /** Orders a listed object deleted, if it is an orphan. */
     ORPHAN,

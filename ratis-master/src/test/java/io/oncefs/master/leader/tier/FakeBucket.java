@@ -6,11 +6,14 @@ import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.StoredImage;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.TierTask;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,6 +32,8 @@ final class FakeBucket {
 
   /** The tasks that have changed the bucket. */
   final List<TierTask> changes = new ArrayList<>();
+
+  final Map<ImageId, ImageEncoding> encodings = new HashMap<>();
 
   boolean losesUploads;
   boolean down;
@@ -53,6 +58,8 @@ final class FakeBucket {
           : objects.contains(id)
               ? new ChunkReply.Done()
               : new Refused(Refused.Code.CORRUPT, 0, id.name() + " is missing");
+    } else if (task instanceof ChunkRequest.DescribeImage describe) {
+      return new ChunkReply.Encoding(encodings.get(describe.image().id()));
     } else if (task instanceof ChunkRequest.InspectBucket) {
       return new ChunkReply.Texts(List.of());
     }
@@ -64,6 +71,7 @@ final class FakeBucket {
     if (task instanceof ChunkRequest.UploadImage upload) {
       if (!losesUploads) {
         objects.add(upload.id());
+        encodings.put(upload.id(), upload.encoding());
       }
       return images(List.of(upload.id()), "", false);
     } else if (task instanceof ChunkRequest.DeleteImages delete) {

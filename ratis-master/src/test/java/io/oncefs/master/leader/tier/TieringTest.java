@@ -2,19 +2,26 @@ package io.oncefs.master.leader.tier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.service.FakeQuorum;
 import io.oncefs.master.service.MasterCluster;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.TierChange;
+import io.oncefs.protocol.TierChange.ChangeKey.Action;
 import io.oncefs.protocol.file.FileProperties.Policy;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyStatus;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.protocol.tier.TierStatus;
 import java.util.List;
@@ -182,5 +189,118 @@ class TieringTest {
     change(new TierChange.ConfirmRestore(cluster.freshRequest(), true));
     cluster.advance(5_000);
     assertEquals(Set.of(), bucket.objects);
+  }
+
+  private static final KeyVersion FIRST = new KeyVersion("logs", 1);
+  private static final KeyVersion SECOND = new KeyVersion("logs", 2);
+
+  private MasterReply changeKey(Action action, KeyVersion key) {
+    return cluster.ask(
+        cluster.leader(), new TierChange.ChangeKey(cluster.freshRequest(), action, key, "check"));
+  }
+
+  private void encrypt(String path, KeyVersion key) {
+    assertInstanceOf(MasterReply.Deleted.class, changeKey(Action.ACTIVATE, key));
+    change(
+        new FileChange.SetPolicy(
+            cluster.freshRequest(), path, new Policy(TIER.name(), 0, true, key.name())));
+  }
+
+  private static void assertRefused(String expected, MasterReply reply) {
+    String message = assertInstanceOf(MasterReply.Failed.class, reply).message();
+    assertTrue(message.contains(expected), message);
+  }
+
+  private void loseKeys() {
+    cluster.servers.keyProbes =
+        probe ->
+            new ChunkReply.Refused(
+                ChunkReply.Refused.Code.UNAVAILABLE,
+                ChunkRequest.TierTask.KEY_FAILED,
+                "it is missing");
+  }
+
+  @Test
+  void aMissingKeyIsNamedAndKeepsItsChunksReplicated() {
+    encrypt("/", FIRST);
+    loseKeys();
+    assertRefused("it is missing", changeKey(Action.ACTIVATE, SECOND));
+    cluster.advance(SETTLE_MILLIS);
+    ChunkInfo chunk = write("/f");
+    assertFalse(isCold(chunk));
+    assertTrue(tiers().keys().get(0).error().contains("it is missing"));
+
+    cluster.servers.keyProbes = probe -> new ChunkReply.Done();
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(ImageEncoding.of(true, FIRST), cluster.describe(chunk).image().encoding());
+    assertEquals(List.of(new KeyStatus(FIRST, KeyStatus.State.ACTIVE, 1, "")), tiers().keys());
+  }
+
+  @Test
+  void aVersionInUseIsNotForgottenAndADestroyedKeyLeavesNewChunksReplicated() {
+    encrypt("/", FIRST);
+    write("/f");
+    changeKey(Action.ACTIVATE, SECOND);
+    assertRefused("already uses version 2", changeKey(Action.ACTIVATE, FIRST));
+    assertRefused("still encrypts 1 chunk", changeKey(Action.FORGET, SECOND));
+
+    changeKey(Action.DESTROY, FIRST);
+    assertFalse(isCold(write("/later")));
+    assertTrue(status().error().contains("destroyed key"), status().error());
+    assertEquals(0, status().damaged());
+    assertRefused("choose another name", changeKey(Action.ACTIVATE, FIRST));
+  }
+
+  @Test
+  void aChunkOfFilesWithDifferentKeysStaysReplicated() {
+    setPolicy("/", Tier.REPLICATED);
+    ChunkInfo chunk = write("/f");
+    change(new FileChange.Clone(cluster.freshRequest(), "/copy", "/f"));
+    encrypt("/f", FIRST);
+    setPolicy("/copy", TIER.name());
+    cluster.advance(SETTLE_MILLIS);
+    assertFalse(isCold(chunk));
+
+    encrypt("/copy", new KeyVersion("other", 1));
+    cluster.advance(SETTLE_MILLIS);
+    assertFalse(isCold(chunk));
+
+    encrypt("/copy", FIRST);
+    cluster.advance(SETTLE_MILLIS);
+    assertTrue(isCold(chunk));
+  }
+
+  @Test
+  void restoredMastersLearnTheKeyOfAnImageBeforeTheyForgetAnyVersion() {
+    setPolicy("/", Tier.REPLICATED);
+    ChunkInfo chunk = write("/f");
+    encrypt("/", FIRST);
+    bucket.down = true;
+    cluster.members.forEach(FakeQuorum.Member::restore);
+    ImageId ofLostMasters = new ImageId(id(chunk), 500);
+    bucket.objects.add(ofLostMasters);
+    bucket.encodings.put(ofLostMasters, ImageEncoding.of(false, SECOND));
+    cluster.lead(2);
+    cluster.advance(SETTLE_MILLIS);
+    assertRefused("do not know the keys", changeKey(Action.DESTROY, FIRST));
+    assertRefused("do not know the keys", changeKey(Action.FORGET, FIRST));
+
+    bucket.down = false;
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(new KeyStatus(SECOND, KeyStatus.State.ACTIVE, 1, ""), tiers().keys().get(1));
+    assertRefused("metadata confirm", changeKey(Action.DESTROY, FIRST));
+  }
+
+  @Test
+  void aSnapshotBelowAPolicyWithoutAKeyDoesNotDecryptItsChunks() {
+    change(new MasterRequest.MakeDirectory(cluster.freshRequest(), "/secret", true));
+    encrypt("/secret", FIRST);
+    ChunkInfo chunk = write("/secret/f");
+    change(new FileChange.CreateSnapshot(cluster.freshRequest(), "/snapshot", "/secret"));
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(0, status().backlogBytes());
+    delete("/secret/f");
+    assertEquals(0, status().backlogBytes());
+    assertEquals(FIRST, cluster.describe(chunk).image().encoding().key());
   }
 }

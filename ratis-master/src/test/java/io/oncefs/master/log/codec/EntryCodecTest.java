@@ -38,7 +38,9 @@ import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
 import java.util.Arrays;
 import java.util.List;
@@ -85,7 +87,8 @@ class EntryCodecTest {
                                 new StoredFragment(Position.ZERO, null),
                                 new StoredFragment(
                                     new Position(5, 6, new Digest(7)),
-                                    new Replica(STORE, new Generation(8))))))
+                                    new Replica(STORE, new Generation(8)))),
+                            ImageEncoding.of(true, new KeyVersion("logs", 9))))
                 .toList()),
         new Command.EmptyTrash(86_400_000, 100),
         new Command.PlanCopies(List.of(new CopyPlan(new ChunkId(2), CANDIDATES.get(1)))),

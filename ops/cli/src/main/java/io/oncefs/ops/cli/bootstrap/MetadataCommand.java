@@ -261,7 +261,9 @@ public final class MetadataCommand {
       description =
           "Declares that a restored cluster replaces the original, which must never run again. Only"
               + " then does it upload to and delete from the buckets of its tiers. Never confirm a"
-              + " rehearsal, because it would delete objects that the original needs.")
+              + " rehearsal, because it would delete objects that the original needs. First set the"
+              + " policies with keys that the backup lacks, or their chunks are uploaded again"
+              + " without encryption.")
   int confirm(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,

@@ -12,6 +12,7 @@ import io.oncefs.common.config.Validated;
 import io.oncefs.master.security.SecuritySettings;
 import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
+import io.oncefs.ops.keys.KeySettings;
 import io.oncefs.ops.s3.GatewaySettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +69,18 @@ final class Rules {
     add(rules, defaults, Rule.size(Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX), "chunk-size");
 
     add(rules, chunkserver, Rule.text(HostPort::parse), "http");
-    add(rules, chunkserver, Rule.text(), "rack", "store", "tier-credentials");
+    add(
+        rules,
+        chunkserver,
+        Rule.text(),
+        "rack",
+        "store",
+        "tier-credentials",
+        "key-file",
+        "vault.token-file",
+        "vault.ca-file");
+    add(rules, chunkserver, Rule.text(KeySettings::checkAddress), "vault.address");
+    add(rules, chunkserver, Rule.text(KeySettings::checkPath), "vault.mount", "vault.namespace");
     add(rules, chunkserver, Rule.size(TierSettings.CACHE_BYTES_MIN, Long.MAX_VALUE), "tier-cache");
     add(rules, chunkserver, Rule.size(0, Long.MAX_VALUE), "memory", "reserve", "capacity");
     Rule rate = Rule.size(1, Long.MAX_VALUE);

@@ -71,7 +71,12 @@ public final class ChunkserverCommand implements Callable<Integer> {
             caller -> masters.stream().anyMatch(each -> Quorum.resolvesTo(each, caller)));
     try (RunningChunkserver server =
         RunningChunkserver.start(
-            disks, settings.render(), guard, new HaltOnFault(), rejection::complete)) {
+            disks,
+            settings.daemon().keys(),
+            settings.render(),
+            guard,
+            new HaltOnFault(),
+            rejection::complete)) {
       options.say(
           "chunkserver "
               + server.id()

@@ -22,6 +22,7 @@ import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.ops.keys.KeySettings;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.real.Threads;
 import io.oncefs.wire.security.Credentials;
@@ -62,6 +63,11 @@ public final class ClusterOptions implements MastersOrigin {
   /** Returns the certificate or token that the command presents. */
   public Credentials credentials() throws CommandFailure {
     return settings(Section.SHARED).credentials();
+  }
+
+  /** Returns where the chunkservers of this configuration have the keys of images. */
+  public KeySettings keys() throws CommandFailure {
+    return settings(Section.CHUNKSERVER).daemon().keys();
   }
 
   /** Returns the token that authorizes changes over the admin HTTP port; empty if none is set. */

@@ -11,6 +11,7 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.KeyVersion;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,7 +36,8 @@ public final class PolicyCommand {
               + " background; `oncefs tier ls` shows the backlog.",
       footer = {
         "oncefs policy set /logs --tier archive --after 7d",
-        "oncefs policy set /logs --code 6+3 --after 1h"
+        "oncefs policy set /logs --code 6+3 --after 1h",
+        "oncefs policy set /logs --tier archive --after 7d --compress --key logs"
       })
   int set(
       @Mixin ClusterOptions cluster,
@@ -62,27 +64,77 @@ public final class PolicyCommand {
               paramLabel = "DURATION",
               converter = Quantities.Age.class,
               description =
-                  "How long after its seal a chunk moves, such as 0s, 12h or 7d. Required with a"
-                      + " tier or a code.")
-          @Nullable Duration after)
+                  "How long after its seal a chunk moves, such as 0s, 12h or 7d. With --compress,"
+                      + " --key or --no-key, the default is the age of the path's present policy,"
+                      + " or 0s. Otherwise it is required with a tier or a code.")
+          @Nullable Duration after,
+      @Option(names = "--compress", description = "Compress the chunks there with Zstandard.")
+          boolean compress,
+      @Option(
+              names = "--key",
+              paramLabel = "NAME",
+              description = "Encrypt the chunks there with this key; see `oncefs key`.")
+          @Nullable String key,
+      @Option(
+              names = "--no-key",
+              description =
+                  "Confirm that chunks which are encrypted now will be stored without encryption.")
+          boolean noKey)
       throws CommandFailure, OnceFsException {
     String tier = code == null ? tierName : code;
+    boolean encodes = compress || key != null || noKey;
+    boolean replicated = StoragePolicy.REPLICATED.tier().equals(tier);
     if (tier == null || (code != null && tierName != null)) {
       throw new CommandFailure(ExitCode.USAGE, "give either --tier or --code");
     } else if (code != null && ErasureCode.named(code) == null) {
       throw new CommandFailure(ExitCode.USAGE, "--code must be one of " + ErasureCode.names());
-    } else if (tier.equals(StoragePolicy.REPLICATED.tier()) != (after == null)) {
+    } else if (replicated && (after != null || compress || key != null)) {
       throw new CommandFailure(
-          ExitCode.USAGE,
-          after == null
-              ? "give the age at which chunks move with --after; 0s moves them at once"
-              : "--tier replicated takes no --after");
+          ExitCode.USAGE, "--tier replicated takes no --after, --compress or --key");
+    } else if (!replicated && after == null && !encodes) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "give the age at which chunks move with --after; 0s moves them at once");
+    } else if (key != null && (noKey || !KeyVersion.isName(key))) {
+      throw new CommandFailure(
+          ExitCode.USAGE, noKey ? "give either --key or --no-key" : KeyVersion.NAME_RULE);
     }
     try (OnceFs fs = cluster.connect()) {
-      fs.setStoragePolicy(
-          path, after == null ? StoragePolicy.REPLICATED : new StoragePolicy(tier, after));
+      StoragePolicy wanted = StoragePolicy.REPLICATED;
+      if (!replicated) {
+        StoragePolicy present = policyOf(fs, path);
+        wanted =
+            new StoragePolicy(
+                tier, after == null ? present.after() : after, compress, key == null ? "" : key);
+        requireConsent(path, present, wanted, noKey);
+      }
+      fs.setStoragePolicy(path, wanted);
     }
     return 0;
+  }
+
+  private static StoragePolicy policyOf(OnceFs fs, String path) throws OnceFsException {
+    return fs.storagePolicy(path).map(StoragePolicyInfo::policy).orElse(StoragePolicy.REPLICATED);
+  }
+
+  /** A forgotten option must not put decrypted chunks into a bucket. */
+  private static void requireConsent(
+      String path, StoragePolicy present, StoragePolicy wanted, boolean noKey)
+      throws CommandFailure {
+    if (!noKey
+        && !present.key().isEmpty()
+        && wanted.key().isEmpty()
+        && !wanted.tier().equals(StoragePolicy.REPLICATED.tier())) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          path
+              + " is encrypted with the key "
+              + present.key()
+              + ", and would then be stored in "
+              + wanted.tier()
+              + " without encryption; set a policy with --key "
+              + present.key()
+              + ", or confirm with --no-key");
+    }
   }
 
   @Command(
@@ -108,6 +160,8 @@ public final class PolicyCommand {
       fields.put(
           "afterMs", policy.equals(StoragePolicy.REPLICATED) ? null : policy.after().toMillis());
       fields.put("setAt", found.map(StoragePolicyInfo::path).orElse(null));
+      fields.put("compress", policy.compress());
+      fields.put("key", policy.key().isEmpty() ? null : policy.key());
       options.output().print(fields);
     }
     return 0;
@@ -126,9 +180,17 @@ public final class PolicyCommand {
               paramLabel = "PATH",
               converter = ClusterPath.class,
               description = "A file or directory.")
-          String path)
+          String path,
+      @Option(
+              names = "--no-key",
+              description =
+                  "Confirm that chunks which are encrypted now will be stored without encryption.")
+          boolean noKey)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
+      if (!path.equals("/")) {
+        requireConsent(path, policyOf(fs, path), policyOf(fs, ClusterPath.parent(path)), noKey);
+      }
       fs.clearStoragePolicy(path);
     }
     return 0;

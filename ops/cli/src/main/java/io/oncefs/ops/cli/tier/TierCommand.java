@@ -128,8 +128,8 @@ public final class TierCommand {
   @Command(
       name = "ls",
       description =
-          "Lists the tiers and the erasure codes in use with what they hold, the bytes that wait to"
-              + " move into or out of them, and any error.")
+          "Lists the tiers and the erasure codes in use. It shows their stored and logical bytes,"
+              + " their keys, the bytes that wait to move into or out of them, and any error.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options, @Mixin SizeOptions sizes)
       throws CommandFailure, InterruptedException {
     Grid grid =
@@ -144,7 +144,9 @@ public final class TierCommand {
             "backlog",
             "damaged",
             "toDelete",
-            "error");
+            "error",
+            "logicalBytes",
+            "keys");
     try (ChunkInspector masters = cluster.inspector()) {
       MasterReply.Tiers status = masters.tiers();
       warnIfUnconfirmed(status, options);
@@ -161,7 +163,9 @@ public final class TierCommand {
             sizes.cell(each.backlogBytes(), options),
             each.damaged(),
             each.toDelete(),
-            each.error().isEmpty() ? null : each.error());
+            each.error().isEmpty() ? null : each.error(),
+            sizes.cell(each.logicalBytes(), options),
+            each.keys().isEmpty() ? null : String.join(",", each.keys()));
       }
     } catch (ChunkInspector.Failed failed) {
       throw explain(failed);
@@ -197,7 +201,7 @@ public final class TierCommand {
     }
   }
 
-  private static CommandFailure explain(ChunkInspector.Failed failed) {
+  static CommandFailure explain(ChunkInspector.Failed failed) {
     String message = failed.failure().message();
     return switch (failed.failure().kind()) {
       case UPGRADE_REQUIRED ->

@@ -62,7 +62,8 @@ public final class LiveCluster implements AutoCloseable {
     return start(1, 2, secure);
   }
 
-  private static LiveCluster start(int masters, int chunkservers, boolean secure)
+  /** Starts a cluster with this many masters and chunkservers. */
+  public static LiveCluster start(int masters, int chunkservers, boolean secure)
       throws IOException, InterruptedException {
     String running =
         System.getProperty(secure ? "oncefs.test.secure.cluster" : "oncefs.test.cluster");

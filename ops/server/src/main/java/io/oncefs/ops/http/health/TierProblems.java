@@ -3,12 +3,14 @@ package io.oncefs.ops.http.health;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.tier.KeyStatus;
 import io.oncefs.protocol.tier.TierStatus;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reports tiers and erasure codes that cannot take chunks, and images that are damaged or missing.
+ * Reports tiers and erasure codes that cannot take chunks, images that are damaged or missing, and
+ * keys that cannot be used.
  */
 final class TierProblems {
   private TierProblems() {}
@@ -63,7 +65,33 @@ final class TierProblems {
                     + " retried"));
       }
     }
+    status.keys().forEach(each -> problems.addAll(ofKey(each)));
     return problems;
+  }
+
+  private static List<Problem> ofKey(KeyStatus key) {
+    if (!key.error().isEmpty()) {
+      return List.of(
+          new Problem(
+              "KEY_UNAVAILABLE",
+              1,
+              Problem.DEGRADED,
+              key.error() + "; it encrypts " + Counted.of(key.chunks(), "chunk"),
+              "restore the key file or the key server; appends and reads of other chunks"
+                  + " continue"));
+    }
+    return key.state() == KeyStatus.State.DESTROYED && key.chunks() > 0
+        ? List.of(
+            new Problem(
+                "KEY_DESTROYED",
+                key.chunks(),
+                Problem.DEGRADED,
+                key.key()
+                    + " was destroyed, and still encrypts "
+                    + Counted.of(key.chunks(), "chunk"),
+                "delete their files, also from the trash and from snapshots; `oncefs du --tiers"
+                    + " PATH` shows the keys"))
+        : List.of();
   }
 
   private static List<Problem> ofRestore(MasterReply.Tiers status) {

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -35,7 +36,9 @@ public final class SimBucket implements BucketClient {
     /** A get or a delete is refused, as if its object were archived or locked. */
     REFUSED,
     /** A get returns a flipped bit, or nothing. */
-    BAD_READ
+    BAD_READ,
+    /** The key server fails. */
+    KEYS_DOWN
   }
 
   private final SimScheduler scheduler;
@@ -67,6 +70,11 @@ public final class SimBucket implements BucketClient {
   /** Returns the keys of all objects, with the prefix of their tier. */
   public Set<String> keys() {
     return Collections.unmodifiableSet(objects.keySet());
+  }
+
+  /** Returns the bytes of an object, which must exist. */
+  public byte[] object(String key) {
+    return Objects.requireNonNull(objects.get(key), key).clone();
   }
 
   /** Whether a call that has failed has yet to take effect. */
@@ -102,7 +110,7 @@ public final class SimBucket implements BucketClient {
     return image.tier().prefix() + SimCluster.ID + "/" + image.id().name();
   }
 
-  private boolean hits(BucketFault fault) {
+  boolean hits(BucketFault fault) {
     boolean hit = faults.contains(fault) && scheduler.random().nextDouble() < probability;
     hadFaults |= hit;
     return hit;

@@ -35,6 +35,7 @@ public final class SimCluster {
   public final SimNetwork network;
   public final SimRaft raft;
   public final SimBucket bucket;
+  public final SimKeys keys;
   public final ReplicaOracle oracle = new ReplicaOracle();
   final DurabilityOracle durabilityOracle = new DurabilityOracle(oracle);
   public final List<SimMaster> masters = new ArrayList<>();
@@ -85,6 +86,7 @@ public final class SimCluster {
     this.id = new ClusterId(new Id128(1, number));
     this.scheduler = scheduler;
     this.bucket = new SimBucket(scheduler);
+    this.keys = new SimKeys(scheduler, bucket);
     this.raft = new SimRaft(scheduler, masterCount, oracle);
     this.network = new SimNetwork(scheduler, raft.coverage, durabilityOracle);
     this.clocksDiffer = expected.contains(Fault.CLOCK_RATES);

@@ -202,6 +202,7 @@ public final class SimServer extends SimNode {
             network.masterCalls(started),
             opened,
             cluster.bucket,
+            cluster.keys,
             new SimFragments(cluster, address),
             shard -> committer,
             settings(),

@@ -124,6 +124,8 @@ public enum CoverageProbe {
   IMAGE_INTACT("an image passed its check again"),
   IMAGE_ORPHAN("a sweep found an orphaned object"),
   IMAGE_DELETED("an object was deleted"),
+  IMAGE_ENCRYPTED("replicas were released in favour of an encrypted image"),
+  KEY_ERASED("the version of a key was erased after its chunk was encrypted again"),
   // Only the workload with erasure codes reaches the following branches.
   STRIPE_RELEASE("replicas were released in favour of a stripe"),
   STRIPE_CANCEL("the writing of a stripe was abandoned"),

@@ -15,7 +15,6 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
-import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.Arrays;
 import java.util.List;
@@ -172,11 +171,15 @@ public final class RestoreWorkload extends ActorWorkload {
     if (random.nextBoolean()) {
       change(client, id -> new FileChange.Concat(id, LATE_FILE, List.of(), true));
     }
+    if (tiers != null) {
+      tiers.maybeRotate(client);
+    }
     if (lateTier != null) {
       cluster.bucket.setCredentials(
           Stream.concat(lateTier.buckets().stream(), Stream.of(LATE_TIER)).toList());
       lateTier.define(client, LATE_TIER);
-      lateTier.setPolicy(client, random.nextBoolean() ? LATE_FILE : "/", new Policy(LATE_TIER, 0));
+      lateTier.setPolicy(
+          client, random.nextBoolean() ? LATE_FILE : "/", lateTier.policy(LATE_TIER, 0));
       run.stepFor(random.nextLong(16 * SECOND), "chunks to move to the new tier");
     }
     moveFor(client, 16 * SECOND);

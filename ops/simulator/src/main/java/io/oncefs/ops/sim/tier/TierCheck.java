@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.Stripe;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.servers.Registry;
@@ -11,11 +12,13 @@ import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.tiers.TierTables;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.row.ChunkRow;
+import io.oncefs.master.model.row.ImageRow;
 import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.ops.sim.cluster.SimBucket;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
@@ -67,6 +70,12 @@ public final class TierCheck {
                 rack ->
                     pending.add(
                         row.id() + " would not survive the loss of " + rack + ": " + stripe));
+      }
+      ImageRow stored = tiers.image(row.id());
+      if (stored != null
+          && Counters.level(rows).includes(FeatureLevel.V9)
+          && !(stored.encoding().known() && goals.isMet(goals.goalOf(row), stored))) {
+        pending.add(image + " should be stored as " + goals.goalOf(row));
       }
       if (image != null && !row.replicas().isEmpty()) {
         pending.add(row.id() + " has both an image and replicas");

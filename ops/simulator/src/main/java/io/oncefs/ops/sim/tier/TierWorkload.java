@@ -3,6 +3,7 @@ package io.oncefs.ops.sim.tier;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
@@ -17,6 +18,7 @@ import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.TierChange;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.Tier;
@@ -46,6 +48,11 @@ public final class TierWorkload extends ActorWorkload {
   /** The names of the buckets and codes, of which the first is used from the start. */
   private final List<String> tiers = new ArrayList<>();
 
+  private final KeyWorkload keys;
+
+  /** Whether policies compress and encrypt. */
+  private boolean encodes;
+
   /**
    * @param paths supplies the paths that get policies
    */
@@ -53,6 +60,7 @@ public final class TierWorkload extends ActorWorkload {
     super(cluster, run, 0);
     this.random = cluster.scheduler.random();
     this.paths = paths;
+    this.keys = new KeyWorkload(cluster, run);
     if (features.contains(Feature.CODES)) {
       tiers.addAll(cluster.servers.size() >= 9 ? List.of("6+3", "3+2") : List.of("3+2"));
       observe(new StripeObserver(cluster, run)::logged);
@@ -108,7 +116,33 @@ public final class TierWorkload extends ActorWorkload {
     }
     cluster.bucket.setCredentials(buckets());
     tiers.forEach(each -> define(client, each));
-    setPolicy(client, "/", new Policy(tiers.get(0), 0));
+    encodes = cluster.read(Counters::level).includes(FeatureLevel.V9) && random.nextInt(3) > 0;
+    if (encodes) {
+      keys.createKeys(client);
+    }
+    setPolicy(client, "/", policy(tiers.get(0), 0));
+  }
+
+  /** Returns the part of this workload that changes keys. It acts only if there are any. */
+  public ActorWorkload keys() {
+    return keys;
+  }
+
+  Policy policy(String tier, long afterMillis) {
+    return encodes
+        ? new Policy(
+            tier,
+            afterMillis,
+            random.nextBoolean(),
+            random.nextInt(4) == 0 ? "" : KeyWorkload.KEYS.get(random.nextInt(4) / 3))
+        : new Policy(tier, afterMillis);
+  }
+
+  /** Perhaps gives a key a new version. The key server must work. */
+  void maybeRotate(SimClient client) {
+    if (encodes && random.nextBoolean()) {
+      keys.rotate(client, KeyWorkload.KEYS.get(0));
+    }
   }
 
   List<String> buckets() {
@@ -182,7 +216,7 @@ public final class TierWorkload extends ActorWorkload {
     return switch (random.nextInt(6)) {
       case 0 -> null;
       case 1 -> new Policy(Tier.REPLICATED, 0);
-      default -> new Policy(tiers.get(random.nextInt(tiers.size())), random.nextInt(500));
+      default -> policy(tiers.get(random.nextInt(tiers.size())), random.nextInt(500));
     };
   }
 
@@ -209,6 +243,10 @@ public final class TierWorkload extends ActorWorkload {
 
   @Override
   public void deleteAll(SimClient client) {
+    String tier = tiers.get(random.nextInt(tiers.size()));
+    if (encodes && random.nextBoolean() && !lacksServers(new Policy(tier, 0))) {
+      keys.followSecret(client, tier);
+    }
     if (!buckets().isEmpty()) {
       readBadly(client);
       if (random.nextInt(4) == 0) {
@@ -220,7 +258,7 @@ public final class TierWorkload extends ActorWorkload {
   /** Returns a new file once its chunk has had the time to move to a bucket. */
   private FileId writeCold(SimClient client, String path, byte[] content) {
     FileId file = write(client, path, content);
-    setPolicy(client, path, new Policy(buckets().get(0), 0));
+    setPolicy(client, path, policy(buckets().get(0), 0));
     seal(client, path);
     run.stepFor(10 * SECOND, path + " to move");
     return file;

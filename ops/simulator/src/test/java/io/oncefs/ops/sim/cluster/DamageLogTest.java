@@ -64,6 +64,7 @@ class DamageLogTest {
             (master, request, timeoutNanos, listener) -> {},
             store,
             new SimBucket(scheduler),
+            new SimKeys(scheduler, new SimBucket(scheduler)),
             (holder, read) -> {
               throw new AssertionError("there are no fragments");
             },

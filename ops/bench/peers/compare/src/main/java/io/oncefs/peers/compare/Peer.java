@@ -11,6 +11,7 @@ enum Peer {
   SECURE("OnceFS without TLS", Work.APPEND_256, Work.READ_WARM),
   CURL("curl", Work.READ_TIER, Work.READ_TIER_DELAYED),
   REPLICATED("A replicated read", Work.READ_CODED, Work.READ_DEGRADED),
+  PLAIN("A plain cold read", Work.READ_ENCRYPTED),
   CREATE("A create", Work.TRANSACTION),
   KAFKA("Kafka", Work.APPEND_256, Work.TRANSACTION),
   HDFS("HDFS", Work.WRITE, Work.READ_WARM, Work.READ_COLD, Work.STAT, Work.CREATE, Work.SMALL_FILE),
@@ -38,16 +39,21 @@ enum Peer {
 
   /** Whether OnceFS needs another cluster for these rows than for the others. */
   boolean needsOwnCluster() {
-    return this == SECURE || this == CURL || this == REPLICATED || this == CREATE;
+    return this == CURL || isCommonCluster();
   }
 
   /** Whether the peer is the cluster of the other rows. */
   boolean isCommonCluster() {
-    return this == SECURE || this == REPLICATED || this == CREATE;
+    return this == SECURE || this == REPLICATED || this == PLAIN || this == CREATE;
   }
 
   /** Returns what the peer does while OnceFS does this work. */
   Work counterpartOf(Work work) {
-    return this == REPLICATED ? Work.READ_WARM : this == CREATE ? Work.CREATE : work;
+    return switch (this) {
+      case REPLICATED -> Work.READ_WARM;
+      case PLAIN -> Work.READ_LOG;
+      case CREATE -> Work.CREATE;
+      default -> work;
+    };
   }
 }

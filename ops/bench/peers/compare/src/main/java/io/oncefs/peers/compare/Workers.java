@@ -43,7 +43,7 @@ record Workers(Path modules, Path installation, Path baseline, String minio, Pat
     String name = peer.name().toLowerCase(Locale.ROOT);
     return switch (peer) {
       case SELF -> oncefs(name, baseline, false);
-      case SECURE, REPLICATED, CREATE ->
+      case SECURE, REPLICATED, PLAIN, CREATE ->
           throw new IllegalArgumentException(peer + " has no worker of its own");
       case CURL -> start(name, classPath(installation), CurlSide.class.getName());
       case MACHINE -> start(name, classPath(installation), MachineSide.class.getName());

@@ -97,6 +97,10 @@ final class OnceFsCluster {
         "--endpoint=http://127.0.0.1:" + port);
   }
 
+  void addKey(String name) throws Exception {
+    run("key", "create", name);
+  }
+
   /** Starts a gateway that requires signed requests, and returns a client for it. */
   S3Objects startGateway() throws Exception {
     String key = run("access-key", "create", "bench");

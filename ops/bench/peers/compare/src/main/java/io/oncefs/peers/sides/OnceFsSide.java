@@ -18,9 +18,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -80,7 +82,7 @@ public final class OnceFsSide implements Side {
               .withFinish(() -> delete(path));
       case READ_WARM -> Loops.serial(sequentialRead());
       case READ_COLD -> Loops.once(sequentialRead()).withPrepare(commands::evictFromPageCache);
-      case READ_TIER, READ_TIER_DELAYED -> tierReads(work, path);
+      case READ_TIER, READ_TIER_DELAYED, READ_LOG, READ_ENCRYPTED -> tierReads(work, path);
       case READ_CODED, READ_DEGRADED -> codedReads(work);
       case RANDOM_READ -> randomReads(path);
       case STAT -> stats(path);
@@ -140,7 +142,17 @@ public final class OnceFsSide implements Side {
     }
     String tier = path.substring(1);
     cluster.addTier(tier, bucket.portFor(work), bucket.credentials(tier));
-    writeImages(path, tier);
+    StoragePolicy policy = new StoragePolicy(tier, Duration.ZERO);
+    if (work == Work.READ_ENCRYPTED) {
+      cluster.addKey(tier);
+      policy = policy.compressed().encrypted(tier);
+    }
+    if (work == Work.READ_LOG || work == Work.READ_ENCRYPTED) {
+      writeLog(path);
+    } else {
+      write(path, Work.IMAGE_BYTES);
+    }
+    move(path, policy);
     bucket.startDelaying();
     return imageReads(path);
   }
@@ -148,7 +160,8 @@ public final class OnceFsSide implements Side {
   private Workload codedReads(Work work) throws Exception {
     if (!fs().exists(CODED)) {
       cluster.runChunkservers(FRAGMENTS);
-      writeImages(CODED, "3+2");
+      write(CODED, Work.IMAGE_BYTES);
+      move(CODED, new StoragePolicy("3+2", Duration.ZERO));
     }
     if (work == Work.READ_DEGRADED) {
       cluster.killChunkservers(2);
@@ -156,12 +169,39 @@ public final class OnceFsSide implements Side {
     return imageReads(CODED);
   }
 
-  /** Writes a file, and waits until all of it is in a tier, and no longer in replicas. */
-  private void writeImages(String path, String tier) throws Exception {
-    write(path, Work.IMAGE_BYTES);
+  /** Writes generated lines of a web server. They repeat only at a distance that no frame spans. */
+  private void writeLog(String path) throws IOException {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    StringBuilder lines = new StringBuilder();
+    while (lines.length() < Work.BLOCK_BYTES) {
+      lines.append(
+          String.format(
+              Locale.ROOT,
+              "10.0.%d.%d - - [14/Nov/2023:22:13:%02d +0000] \"GET /items/%d HTTP/1.1\" 200 %d"
+                  + " \"https://shop.example/list?page=%d\" \"Mozilla/5.0 (X11; Linux x86_64;"
+                  + " rv:133.0) Gecko/20100101 Firefox/133.0\"%n",
+              random.nextInt(20),
+              random.nextInt(250),
+              lines.length() / 20_000,
+              random.nextInt(100_000),
+              random.nextInt(50_000),
+              random.nextInt(50)));
+    }
+    byte[] block = lines.substring(0, Work.BLOCK_BYTES).getBytes(StandardCharsets.US_ASCII);
+    try (Appender appender = fs().appender(path).open();
+        OutputStream out = appender.outputStream()) {
+      for (long written = 0; written < Work.IMAGE_BYTES; written += block.length) {
+        out.write(block);
+      }
+    }
+  }
+
+  /** Waits until all of a file is in a policy's tier, and no longer in replicas. */
+  private void move(String path, StoragePolicy policy) throws Exception {
+    String tier = policy.tier();
     // An open chunk would not move.
     fs().finish(path);
-    fs().setStoragePolicy(path, new StoragePolicy(tier, Duration.ZERO));
+    fs().setStoragePolicy(path, policy);
     for (long end = Work.IMAGE_BYTES / 4; end <= Work.IMAGE_BYTES; end += Work.IMAGE_BYTES / 4) {
       long length = end;
       commands.await(

@@ -12,6 +12,8 @@ public enum Work {
   READ_WARM("Read 2 GiB, warm", Unit.BYTES),
   READ_COLD("Read 2 GiB, cold", Unit.BYTES),
   READ_TIER("Read 1 GiB from a bucket", Unit.BYTES),
+  READ_LOG("Read a log of 1 GiB from a bucket", Unit.BYTES),
+  READ_ENCRYPTED("Read a log of 1 GiB from a bucket, compressed and encrypted", Unit.BYTES),
   READ_TIER_DELAYED("Read 1 GiB from a bucket, 50 ms for each request", Unit.BYTES),
   READ_CODED("Read 1 GiB, coded as 3+2", Unit.BYTES),
   READ_DEGRADED("Read 1 GiB, coded as 3+2, two servers down", Unit.BYTES),

@@ -79,12 +79,14 @@ public final class StatCommand implements Callable<Integer> {
       fields.put("finished", info.finished());
       TierUsage usage = new TierUsage();
       usage.add(fs, info);
-      usage.bytes().remove(StoragePolicy.REPLICATED.tier());
-      if (!usage.bytes().isEmpty()) {
-        fields.put("tiers", String.join(",", usage.bytes().keySet()));
-        fields.put(
-            "tierBytes",
-            sizes.cell(usage.bytes().values().stream().mapToLong(Long::longValue).sum(), options));
+      usage.byTier().remove(StoragePolicy.REPLICATED.tier());
+      if (!usage.byTier().isEmpty()) {
+        TierUsage.Totals all =
+            usage.byTier().values().stream().reduce(TierUsage.Totals.NONE, TierUsage.Totals::plus);
+        fields.put("tiers", String.join(",", usage.byTier().keySet()));
+        fields.put("tierBytes", sizes.cell(all.bytes(), options));
+        fields.put("tierStoredBytes", sizes.cell(all.storedBytes(), options));
+        fields.put("keys", all.keyNames());
       }
     }
     fields.put("inSnapshot", info.inSnapshot());

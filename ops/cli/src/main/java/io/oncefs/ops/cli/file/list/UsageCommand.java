@@ -55,7 +55,9 @@ public final class UsageCommand implements Callable<Integer> {
 
   @Option(
       names = "--tiers",
-      description = "Print the bytes of each path in each tier, and those that are replicated.")
+      description =
+          "Print the bytes of each path in each tier, and those that are replicated. Also print"
+              + " their stored size and their keys.")
   private boolean tiers;
 
   @Parameters(
@@ -66,7 +68,7 @@ public final class UsageCommand implements Callable<Integer> {
   private List<String> paths = List.of("/");
 
   private final Grid grid = Grid.of("bytes", "files", "directories", "chunks", "path");
-  private final Grid byTier = Grid.of("bytes", "tier", "path");
+  private final Grid byTier = Grid.of("bytes", "tier", "path", "storedBytes", "keys");
 
   @Override
   public Integer call() throws Exception {
@@ -139,8 +141,17 @@ public final class UsageCommand implements Callable<Integer> {
             onFile.andThen(file -> failures.attempt(file.path(), () -> usage.add(fs, file))),
             failures);
     walked.add(fs, fs.stat(path), 0, (directory, below) -> {});
-    usage.bytes().putIfAbsent(StoragePolicy.REPLICATED.tier(), 0L);
-    usage.bytes().forEach((tier, bytes) -> byTier.row(sizes.cell(bytes, options), tier, path));
+    usage.byTier().putIfAbsent(StoragePolicy.REPLICATED.tier(), TierUsage.Totals.NONE);
+    usage
+        .byTier()
+        .forEach(
+            (tier, totals) ->
+                byTier.row(
+                    sizes.cell(totals.bytes(), options),
+                    tier,
+                    path,
+                    sizes.cell(totals.storedBytes(), options),
+                    totals.keyNames()));
     if (walked.tooDeep() > 0) {
       options.say(path + ": " + walked.warning());
     }

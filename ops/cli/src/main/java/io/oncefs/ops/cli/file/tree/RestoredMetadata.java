@@ -390,8 +390,15 @@ public final class RestoredMetadata implements Metadata {
     }
   }
 
-  /** Returns false if the policy's tier was removed, or the cluster is too small for its code. */
+  /**
+   * Returns false if the policy's tier or key was removed, the cluster is too small for its code,
+   * or it would remove the path's key.
+   */
   private boolean setPolicy(String path, StoragePolicy policy) throws OnceFsException {
+    if (policy.key().isEmpty()
+        && fs.storagePolicy(path).filter(each -> !each.policy().key().isEmpty()).isPresent()) {
+      return false;
+    }
     try {
       fs.setStoragePolicy(path, policy);
       return true;

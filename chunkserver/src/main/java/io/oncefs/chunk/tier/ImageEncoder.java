@@ -1,0 +1,53 @@
+package io.oncefs.chunk.tier;
+
+import com.google.common.cache.CacheBuilder;
+import io.oncefs.common.Position;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.tier.ImageEncoding;
+import io.oncefs.protocol.tier.ImageId;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Set;
+
+/** Makes the images of this server's replicas. Thread-safe. */
+final class ImageEncoder {
+  /** A block has a whole number of frames, so that no frame is downloaded for two of them. */
+  private static final int FRAMES_PER_BLOCK = 8;
+
+  private static final int REMEMBERED_MAX = 4_096;
+
+  private final LocalReplicas replicas;
+  private final Keyring keyring;
+  private final int blockBytes;
+
+  /** The recent encrypted images. A repeated request would give one of them other bytes. */
+  private final Set<ImageId> encrypted =
+      Collections.newSetFromMap(
+          CacheBuilder.newBuilder()
+              .concurrencyLevel(1)
+              .maximumSize(REMEMBERED_MAX)
+              .<ImageId, Boolean>build()
+              .asMap());
+
+  ImageEncoder(LocalReplicas replicas, Keyring keyring, int blockBytes) {
+    this.replicas = replicas;
+    this.keyring = keyring;
+    this.blockBytes = blockBytes;
+  }
+
+  Keyring keyring() {
+    return keyring;
+  }
+
+  BucketClient.Content encode(ImageId id, Position sealedAt, ImageEncoding encoding)
+      throws IOException {
+    if (encoding.key() != null && !encrypted.add(id)) {
+      throw new LocalReplicas.Unusable(
+          ChunkReply.Refused.Code.UNAVAILABLE, "the image " + id.name() + " was already begun");
+    }
+    ImageWriter plain = new ImageWriter(replicas, id.chunk(), sealedAt, blockBytes);
+    return encoding.isPlain()
+        ? plain
+        : new FrameWriter(plain, id, encoding, keyring, Math.max(1, blockBytes / FRAMES_PER_BLOCK));
+  }
+}

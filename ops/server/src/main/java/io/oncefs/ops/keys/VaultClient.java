@@ -1,0 +1,212 @@
+package io.oncefs.ops.keys;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.base.Throwables;
+import io.oncefs.common.Printable;
+import io.oncefs.wire.security.PemFiles;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the HTTP API of a transit engine. It reads the token file for each call, uses no proxy, and
+ * follows no redirect. Thread-safe.
+ */
+final class VaultClient {
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+  private static final int ERROR_LENGTH_MAX = 200;
+
+  private final KeySettings settings;
+  private final String fixedToken;
+  private final ObjectMapper json = new ObjectMapper();
+
+  /** Created with the first call, and again when the CA file has changed. */
+  private @Nullable HttpClient http;
+
+  private List<X509Certificate> trusted = List.of();
+
+  VaultClient(KeySettings settings, String fixedToken) {
+    this.settings = settings;
+    this.fixedToken = fixedToken;
+  }
+
+  /**
+   * Returns the answer's {@code data}, which is a missing node if the engine has nothing at the
+   * path.
+   */
+  JsonNode get(String path) throws IOException {
+    return call("GET", path, HttpRequest.BodyPublishers.noBody());
+  }
+
+  JsonNode post(String path, Map<String, ?> body) throws IOException {
+    return call("POST", path, HttpRequest.BodyPublishers.ofByteArray(json.writeValueAsBytes(body)));
+  }
+
+  void delete(String path) throws IOException {
+    call("DELETE", path, HttpRequest.BodyPublishers.noBody());
+  }
+
+  private JsonNode call(String method, String path, HttpRequest.BodyPublisher body)
+      throws IOException {
+    String target = settings.mount() + "/" + path;
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(settings.address() + "/v1/" + target))
+            .method(method, body)
+            .timeout(TIMEOUT)
+            .header("X-Vault-Request", "true");
+    String token = token();
+    if (!token.isEmpty()) {
+      request.header("X-Vault-Token", token);
+    }
+    if (!settings.namespace().isEmpty()) {
+      request.header("X-Vault-Namespace", settings.namespace());
+    }
+    HttpResponse<byte[]> response = send(request.build());
+    int status = response.statusCode();
+    JsonNode answer = parse(response.body());
+    JsonNode errors = answer.path("errors");
+    if (status == 204
+        || (status == 200 && answer.isObject())
+        || (status == 404 && method.equals("GET") && errors.isArray() && errors.isEmpty())) {
+      return answer.path("data");
+    }
+    String error = errors.path(0).asText().replaceAll("\\s+", " ").strip();
+    throw failure(
+        "answers "
+            + target
+            + " with HTTP "
+            + status
+            + (error.isEmpty()
+                ? ""
+                : ": "
+                    + Printable.of(error.substring(0, Math.min(error.length(), ERROR_LENGTH_MAX))))
+            + (status == 403 && fixedToken.isEmpty() ? "; check the token in " + tokenFile() : ""));
+  }
+
+  private JsonNode parse(byte[] body) throws IOException {
+    try {
+      return json.readTree(body);
+    } catch (JsonProcessingException notFromVault) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private HttpResponse<byte[]> send(HttpRequest request) throws IOException {
+    // The request's own timeout ends when the headers have arrived.
+    Future<HttpResponse<byte[]>> response =
+        client().sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+    try {
+      return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException failed) {
+      throw failure(
+          "cannot be reached"
+              + (failed.getCause() instanceof ConnectException
+                  ? ""
+                  : ": "
+                      + Printable.of(
+                          String.valueOf(Throwables.getRootCause(failed).getMessage()))));
+    } catch (TimeoutException slow) {
+      response.cancel(true);
+      throw failure("has not answered in time");
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw failure("had not answered when the call was interrupted");
+    }
+  }
+
+  private IOException failure(String problem) {
+    return new IOException("Vault at " + settings.address() + " " + problem);
+  }
+
+  private String tokenFile() {
+    return settings.tokenFile().isEmpty()
+        ? "oncefs.chunkserver.vault.token-file"
+        : settings.tokenFile();
+  }
+
+  /** There may be no token, because a Vault proxy can add its own. */
+  private String token() throws IOException {
+    String token = fixedToken;
+    try {
+      if (token.isEmpty() && !settings.tokenFile().isEmpty()) {
+        token =
+            new String(Files.readAllBytes(Path.of(settings.tokenFile())), StandardCharsets.UTF_8);
+      }
+    } catch (NoSuchFileException missing) {
+      return "";
+    } catch (IOException unreadable) {
+      throw new IOException(tokenFile() + " cannot be read", unreadable);
+    }
+    token = token.replace("\uFEFF", "").strip();
+    if (!token.chars().allMatch(each -> each > ' ' && each <= '~')) {
+      throw new IOException(
+          (fixedToken.isEmpty() ? tokenFile() : "VAULT_TOKEN")
+              + " must hold only the token, in UTF-8");
+    }
+    return token;
+  }
+
+  private synchronized HttpClient client() throws IOException {
+    List<X509Certificate> authorities;
+    try {
+      authorities =
+          settings.caFile().isEmpty()
+              ? List.of()
+              : List.of(PemFiles.certificates(Path.of(settings.caFile())));
+    } catch (IOException unusable) {
+      throw new IOException(
+          "oncefs.chunkserver.vault.ca-file cannot be used: " + unusable.getMessage(), unusable);
+    }
+    if (http == null || !authorities.equals(trusted)) {
+      HttpClient.Builder builder =
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .proxy(HttpClient.Builder.NO_PROXY)
+              .connectTimeout(TIMEOUT);
+      http = (authorities.isEmpty() ? builder : builder.sslContext(trusting(authorities))).build();
+      trusted = authorities;
+    }
+    return http;
+  }
+
+  private static SSLContext trusting(List<X509Certificate> authorities) throws IOException {
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (X509Certificate each : authorities) {
+        store.setCertificateEntry(String.valueOf(store.size()), each);
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException unusable) {
+      throw new IOException("oncefs.chunkserver.vault.ca-file cannot be used", unusable);
+    }
+  }
+}

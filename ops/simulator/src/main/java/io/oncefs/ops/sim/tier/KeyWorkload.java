@@ -1,0 +1,272 @@
+package io.oncefs.ops.sim.tier;
+
+import io.oncefs.chunk.store.StoreException;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.common.Checks;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.tiers.KeyIndex;
+import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.ImageStep;
+import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimBucket;
+import io.oncefs.ops.sim.cluster.SimBucket.BucketFault;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.cluster.SimServer;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.Fragment;
+import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.TierChange;
+import io.oncefs.protocol.TierChange.ChangeKey.Action;
+import io.oncefs.protocol.file.FileProperties.Policy;
+import io.oncefs.protocol.tier.KeyVersion;
+import io.oncefs.storage.rocksdb.buffer.BufferedChunk.Run;
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Rotates, retires and erases the keys of {@link TierWorkload}'s policies, and checks one encrypted
+ * file closely.
+ */
+final class KeyWorkload extends ActorWorkload {
+  static final List<String> KEYS = List.of("red", "blue");
+
+  private static final long SECOND = 1_000_000_000L;
+  private static final String SECRET = "secret";
+  private static final String SECRET_FILE = "/" + SECRET;
+  private static final int WAIT_SECONDS_MAX = 300;
+
+  /** Two equal runs of this many encrypted bytes cannot be chance. */
+  private static final int RUN_BYTES = 16;
+
+  private final SplittableRandom random;
+
+  KeyWorkload(SimCluster cluster, Run run) {
+    super(cluster, run, 0);
+    this.random = cluster.scheduler.random();
+  }
+
+  /** Without keys, the workload does nothing. */
+  @Override
+  public void setUp(SimClient client) {}
+
+  void createKeys(SimClient client) {
+    KEYS.forEach(each -> rotate(client, each));
+    observe(
+        (command, outcome) -> {
+          if (command instanceof Command.ChangeImages change
+              && outcome.result() instanceof Result.Cleared applied
+              && applied.rows() > 0) {
+            count(change.steps().get(0));
+          }
+        });
+  }
+
+  private void count(ImageStep step) {
+    if (step.kind() == ImageStep.Kind.RELEASE && step.encoding().key() != null) {
+      cluster.coverage().counts().hit(CoverageProbe.IMAGE_ENCRYPTED);
+    }
+  }
+
+  private CompletableFuture<MasterReply.Deleted> send(
+      SimClient client, Action action, KeyVersion key) {
+    return client
+        .session()
+        .change(id -> new TierChange.ChangeKey(id, action, key, ""), MasterReply.Deleted.class);
+  }
+
+  private boolean succeeds(SimClient client, Action action, KeyVersion key) {
+    return run.await(
+        send(client, action, key).handle((reply, failed) -> failed == null), "a change of " + key);
+  }
+
+  /** Activates a new version. The key server must work. */
+  KeyVersion rotate(SimClient client, String name) {
+    KeyVersion key = cluster.keys.addVersion(name);
+    until(() -> succeeds(client, Action.ACTIVATE, key), key + " to be active");
+    return key;
+  }
+
+  private void until(BooleanSupplier condition, String what) {
+    for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
+      Checks.invariant(seconds < WAIT_SECONDS_MAX, "waited in vain for %s", what);
+      run.stepFor(SECOND, what);
+    }
+  }
+
+  @Override
+  protected List<Actor> actors(SimClient client, int index) {
+    return index == 0 ? List.of(new Operator(client)) : List.of();
+  }
+
+  @Override
+  public boolean isOver() {
+    return run.hasEnded();
+  }
+
+  /** Changes a key now and then, and erases secrets as soon as the masters permit it. */
+  private final class Operator extends Actor {
+    private final SimClient owner;
+
+    Operator(SimClient client) {
+      super(KeyWorkload.this, client);
+      this.owner = client;
+    }
+
+    @Override
+    protected void act() {
+      String name = KEYS.get(random.nextInt(KEYS.size()));
+      KeyVersion current =
+          random.nextInt(16) == 0
+              ? cluster
+                  .read(rows -> Optional.ofNullable(new KeyIndex(rows).current(name)))
+                  .orElse(null)
+              : null;
+      if (current == null) {
+        next();
+        return;
+      }
+      Action action = List.of(Action.ACTIVATE, Action.RETIRE, Action.FORGET).get(random.nextInt(3));
+      then(
+          send(owner, action, action == Action.ACTIVATE ? cluster.keys.addVersion(name) : current),
+          reply -> {
+            if (action == Action.FORGET) {
+              cluster.keys.eraseBelow(current);
+            }
+            next();
+          },
+          failure -> next());
+    }
+  }
+
+  @Override
+  public void settle(SimClient client) {}
+
+  /** The other workloads check the bytes of their files. */
+  @Override
+  public void check(SimClient client) {}
+
+  @Override
+  public void deleteAll(SimClient client) {}
+
+  /**
+   * Follows a file of equal bytes through an outage of the key server and the retirement of its
+   * key.
+   */
+  void followSecret(SimClient client, String tier) {
+    byte[] content = new byte[4_000];
+    Arrays.fill(content, (byte) 's');
+    KeyVersion first = rotate(client, SECRET);
+    FileId file = write(client, SECRET_FILE, content);
+    change(
+        client,
+        id -> new FileChange.SetPolicy(id, SECRET_FILE, new Policy(tier, 0, false, SECRET)));
+    change(client, id -> new FileChange.Concat(id, SECRET_FILE, List.of(), true));
+    until(() -> imageOf(file, first).isPresent(), SECRET_FILE + " to be encrypted");
+    requireNoRepetition(imageOf(file, first).orElseThrow(), content.length);
+    if (random.nextBoolean()) {
+      readDuringOutage(client, file, content.length);
+    } else {
+      KeyVersion second = rotate(client, SECRET);
+      until(
+          () -> succeeds(client, Action.RETIRE, second) && succeeds(client, Action.FORGET, second),
+          first + " to be unused");
+      cluster.keys.eraseBelow(second);
+      cluster.coverage().counts().hit(CoverageProbe.KEY_ERASED);
+    }
+    if (!Arrays.equals(read(client, file), content)) {
+      run.anomaly(SECRET_FILE + " has wrong bytes");
+    }
+    delete(client, SECRET_FILE);
+  }
+
+  private Optional<ImageLocation> imageOf(FileId file, KeyVersion key) {
+    return cluster.read(
+        rows -> {
+          ChunkIndex chunks = new ChunkIndex(rows);
+          return chunks.firstExtents(file, 1).stream()
+              .flatMap(each -> Stream.ofNullable(chunks.locateImage(each.chunk())))
+              .filter(each -> key.equals(each.encoding().key()))
+              .findFirst();
+        });
+  }
+
+  /**
+   * Equal bytes repeat in the stored ones if they are not encrypted, or if a nonce is used twice.
+   */
+  private void requireNoRepetition(ImageLocation image, int length) {
+    byte[] stored =
+        image.tier().isCode()
+            ? dataFragments(image)
+            : cluster.bucket.object(SimBucket.keyOf(image));
+    Set<Slice> seen = new HashSet<>();
+    for (int at = 0; at + RUN_BYTES <= Math.min(length, stored.length); at++) {
+      if (!seen.add(Slice.of(stored, at, RUN_BYTES))) {
+        run.anomaly("the encrypted " + image + " repeats itself at offset " + at);
+        return;
+      }
+    }
+  }
+
+  private byte[] dataFragments(ImageLocation image) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    for (int index = 0; index < image.code().data(); index++) {
+      Fragment fragment = image.fragment(index);
+      SimServer holder =
+          cluster.servers.stream()
+              .filter(each -> each.isSealed(fragment.id()))
+              .findFirst()
+              .orElseThrow();
+      try {
+        bytes.writeBytes(
+            holder
+                .store()
+                .read(fragment.id(), 0, fragment.length(), (int) fragment.length())
+                .toBytes());
+      } catch (StoreException unreadable) {
+        run.anomaly(fragment + " cannot be read: " + unreadable);
+      }
+    }
+    return bytes.toByteArray();
+  }
+
+  /** A missing key must look like an outage, and never like damage. */
+  private void readDuringOutage(SimClient client, FileId file, int length) {
+    FileReadSession reader = run.await(client.session().reader(file), "a reader");
+    cluster.bucket.setFaults(Set.of(BucketFault.KEYS_DOWN), 1);
+    String kind =
+        run.await(
+            reader
+                .read(0, length, length)
+                .handle(
+                    (bytes, failed) ->
+                        failed == null
+                            ? "success"
+                            : OperationFailed.failureOf(failed).kind().name()),
+            SECRET_FILE + " to be read");
+    if (!kind.equals(Failure.Kind.UNAVAILABLE.name())
+        || cluster.read(rows -> new TierIndex(rows).tiers()).stream()
+            .anyMatch(each -> each.damaged() > 0)) {
+      run.anomaly(
+          "an outage of the key server has caused damage, or a read has ended with " + kind);
+    }
+    cluster.bucket.setFaults(Set.of(), 0);
+  }
+}

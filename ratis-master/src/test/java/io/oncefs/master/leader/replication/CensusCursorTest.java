@@ -23,6 +23,7 @@ import io.oncefs.protocol.ChunkReply.ReplicaSummary;
 import io.oncefs.protocol.RangeDigests;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -73,7 +74,7 @@ class CensusCursorTest {
     assertEquals(differing, listedRanges(held, 1 + random.nextInt(500)));
   }
 
-  private Set<Long> listedRanges(TreeMap<Long, Position> held, int pageSize) {
+  private Set<Long> listedRanges(NavigableMap<Long, Position> held, int pageSize) {
     Set<Long> listed = new TreeSet<>();
     CensusCursor cursor = new CensusCursor();
     try (ReadView view = tables.view()) {

@@ -5,6 +5,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.Checks;
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.chunks.ChunkIndex;
@@ -182,6 +183,10 @@ final class KeyWorkload extends ActorWorkload {
     until(() -> imageOf(file, first).isPresent(), SECRET_FILE + " to be encrypted");
     requireNoRepetition(imageOf(file, first).orElseThrow(), content.length);
     if (random.nextBoolean()) {
+      ChunkId chunk = imageOf(file, first).orElseThrow().id().chunk();
+      until(
+          () -> cluster.servers.stream().noneMatch(each -> each.isSealed(chunk)),
+          "the replicas of " + SECRET_FILE + " to be deleted");
       readDuringOutage(client, file, content.length);
     } else {
       KeyVersion second = rotate(client, SECRET);

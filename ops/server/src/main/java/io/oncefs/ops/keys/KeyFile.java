@@ -227,17 +227,16 @@ public final class KeyFile implements KeyProvider {
     }
     Path path = Path.of(file).toAbsolutePath();
     try (FileChannel channel =
-            FileChannel.open(
-                path,
-                Set.of(
-                    StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(
-                    PosixFilePermissions.fromString("rw-------")));
-        FileLock unused = channel.lock()) {
+        FileChannel.open(
+            path,
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      // Closing the channel releases the lock.
+      FileLock unused = channel.lock();
       if (channel.size() > BYTES_MAX / 2) {
         throw new IOException("it is too large");
       }
-      // Closing another descriptor of the file would release the lock.
+      // Closing another descriptor of the file would release the lock too.
       edit.apply(channel, new String(Channels.newInputStream(channel).readAllBytes(), ISO_8859_1));
       channel.force(true);
       DurableFiles.forceParent(path);

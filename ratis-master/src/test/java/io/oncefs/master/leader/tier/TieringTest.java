@@ -293,6 +293,9 @@ class TieringTest {
 
   @Test
   void aSnapshotBelowAPolicyWithoutAKeyDoesNotDecryptItsChunks() {
+    change(
+        new FileChange.SetPolicy(
+            cluster.freshRequest(), "/", new Policy(TIER.name(), 0, true, "")));
     change(new MasterRequest.MakeDirectory(cluster.freshRequest(), "/secret", true));
     encrypt("/secret", FIRST);
     ChunkInfo chunk = write("/secret/f");

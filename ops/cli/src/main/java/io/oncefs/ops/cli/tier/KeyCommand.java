@@ -185,6 +185,7 @@ public final class KeyCommand {
 
   @Command(
       name = "ls",
+      mixinStandardHelpOptions = true,
       description = "Lists the versions of the keys, with their chunks and any error.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {

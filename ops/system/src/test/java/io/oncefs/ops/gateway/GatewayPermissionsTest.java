@@ -159,14 +159,15 @@ class GatewayPermissionsTest {
     CLUSTER.admin.create("/revoked/log");
     CLUSTER.admin.chmod("/revoked/log", SecureCluster.mode("666"));
     s3.putObject(
-        put -> put.bucket("revoked").key("log").writeOffsetBytes(0L), RequestBody.fromString("a"));
+        put -> put.bucket("revoked").key("log").writeOffsetBytes(0L),
+        RequestBody.fromBytes(new byte[1]));
     CLUSTER.admin.chmod("/revoked/log", SecureCluster.mode("644"));
     assertPermitted(
         false,
         () ->
             s3.putObject(
                 put -> put.bucket("revoked").key("log").writeOffsetBytes(1L),
-                RequestBody.fromString("b")));
+                RequestBody.fromBytes(new byte[1])));
     assertEquals(1, CLUSTER.admin.length("/revoked/log"));
   }
 

@@ -38,9 +38,16 @@ public sealed interface TierChange extends MasterRequest.Change {
    *
    * @param discardLost whether to delete the chunks that only the lost masters knew of, which may
    *     hold acknowledged appends
+   * @param acceptUnencrypted whether to use their unencrypted objects of chunks whose policy has a
+   *     key
    */
   @SentBy(ADMIN)
-  record ConfirmRestore(RequestId request, boolean discardLost) implements TierChange {
+  record ConfirmRestore(RequestId request, boolean discardLost, boolean acceptUnencrypted)
+      implements TierChange {
+    public ConfirmRestore(RequestId request, boolean discardLost) {
+      this(request, discardLost, false);
+    }
+
     @Override
     public FeatureLevel level() {
       return FeatureLevel.V9;

@@ -96,7 +96,7 @@ final class SampleTierMessages {
     return List.of(
         new TierChange.SetTier(ID, TIER),
         new TierChange.ConfirmRestore(ID, false),
-        new TierChange.ConfirmRestore(ID, true),
+        new TierChange.ConfirmRestore(ID, true, true),
         new TierChange.RemoveTier(ID, "archive", true),
         new FileChange.SetPolicy(ID, "/logs", POLICY),
         new FileChange.SetPolicy(ID, "/logs", null),

@@ -3,8 +3,8 @@ package io.oncefs.master.policy;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.KeyIndex;
 import io.oncefs.master.core.tiers.TierIndex;
@@ -12,9 +12,9 @@ import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.ImageRow;
 import io.oncefs.master.model.row.TierRow;
-import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.ImageEncoding;
+import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.KeyStatus;
 import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
@@ -39,6 +39,7 @@ public final class StorageGoal {
   private final ChunkIndex chunks;
   private final TierIndex tiers;
   private final KeyIndex keys;
+  private final PropertyIndex properties;
   private final long clusterTimeMillis;
   private final Map<String, KeyVersion> currentKeys = new HashMap<>();
   private final Map<FileId, Optional<Policy>> policies = new HashMap<>();
@@ -50,6 +51,7 @@ public final class StorageGoal {
     this.chunks = new ChunkIndex(rows);
     this.tiers = new TierIndex(rows);
     this.keys = new KeyIndex(rows);
+    this.properties = new PropertyIndex(rows);
     this.clusterTimeMillis = clusterTimeMillis;
   }
 
@@ -101,7 +103,8 @@ public final class StorageGoal {
 
   /**
    * Returns the name of the key that these files want, or null if they disagree. A snapshot never
-   * removes a key, because any user can take one below a policy without a key.
+   * removes a key, because any user can take one below a policy without a key. Neither does a
+   * restored policy, because the lost masters may have given it one.
    */
   private @Nullable String keyOf(List<FileId> files, String current) {
     String key = null;
@@ -112,10 +115,14 @@ public final class StorageGoal {
       if (file != null && file.isInSnapshot()) {
         inSnapshots.add(file);
       } else if (policy != null) {
-        if (key != null && !key.equals(policy.key())) {
+        String wanted =
+            file != null && !current.isEmpty() && properties.hasRestoredPolicy(file)
+                ? current
+                : policy.key();
+        if (key != null && !key.equals(wanted)) {
           return null;
         }
-        key = policy.key();
+        key = wanted;
       }
     }
     if (key != null) {
@@ -123,23 +130,27 @@ public final class StorageGoal {
     }
     return current.isEmpty()
         ? inSnapshots.stream()
-            .map(this::savedKey)
+            .map(this::originalKey)
             .filter(each -> !each.isEmpty())
             .findFirst()
             .orElse("")
         : current;
   }
 
-  /** Returns the key of the nearest policy that a file's snapshot has recorded. */
-  private String savedKey(FileRow file) {
-    for (FileRow each : tree.lineage(file)) {
-      FileProperties.Saved saved = rows.rows(NamespaceTables.SAVED_PROPERTIES).get(each.id());
-      Policy policy = saved == null ? null : saved.policy();
-      if (policy != null) {
-        return policy.key();
-      }
-    }
-    return "";
+  private String originalKey(FileRow file) {
+    Policy policy = properties.originalPolicy(file);
+    return policy == null ? "" : policy.key();
+  }
+
+  /**
+   * Whether an object of the lost masters may be adopted only if it is encrypted. Anyone who can
+   * write to the bucket could have made an unencrypted one.
+   */
+  public boolean needsEncrypted(ImageId object, ChunkRow chunk) {
+    return object.attempt() >= Counters.read(rows, Counters.Counter.UNENCRYPTED_ACCEPTED_TO)
+        && chunks.referrers(chunk).stream()
+            .map(this::policyOf)
+            .anyMatch(each -> each != null && !each.key().isEmpty());
   }
 
   /**
@@ -179,7 +190,7 @@ public final class StorageGoal {
     if (file == null || !FileRow.ROOT.equals(tree.topOf(id))) {
       return Optional.empty();
     }
-    PropertyIndex.AppliedPolicy applied = new PropertyIndex(rows).policy(file);
+    PropertyIndex.AppliedPolicy applied = properties.policy(file);
     if (applied != null) {
       return Optional.of(applied.policy());
     }

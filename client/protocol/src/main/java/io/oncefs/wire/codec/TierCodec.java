@@ -275,7 +275,9 @@ final class TierCodec {
     if (change instanceof TierChange.RemoveTier remove) {
       return to.setRemove(remove.name()).setAbandon(remove.abandon()).build();
     } else if (change instanceof TierChange.ConfirmRestore confirm) {
-      return to.setConfirmRestore(confirm.discardLost()).build();
+      return to.setConfirmRestore(confirm.discardLost())
+          .setAcceptUnencrypted(confirm.acceptUnencrypted())
+          .build();
     } else if (change instanceof TierChange.ChangeKey key) {
       return to.setKey(KeyCodec.write(key)).build();
     }
@@ -287,7 +289,9 @@ final class TierCodec {
       case SET -> new TierChange.SetTier(request, read(from.getSet()));
       case REMOVE ->
           new TierChange.RemoveTier(request, text("name", from.getRemove()), from.getAbandon());
-      case CONFIRM_RESTORE -> new TierChange.ConfirmRestore(request, from.getConfirmRestore());
+      case CONFIRM_RESTORE ->
+          new TierChange.ConfirmRestore(
+              request, from.getConfirmRestore(), from.getAcceptUnencrypted());
       case KEY -> KeyCodec.read(request, from.getKey());
       case CHANGE_NOT_SET ->
           throw new IllegalArgumentException("the request is missing or newer than this process");

@@ -331,6 +331,8 @@ public final class Namespace {
               NamespaceTables.RETENTION_USERS,
               NamespaceTables.RETENTION,
               NamespaceTables.POLICIES,
+              NamespaceTables.POLICIES_SINCE_RESTORE,
+              NamespaceTables.SNAPSHOT_POLICIES,
               NamespaceTables.REVISIONS,
               NamespaceTables.QUOTAS,
               NamespaceTables.USAGE,

@@ -87,6 +87,20 @@ public final class NamespaceTables {
   public static final TableSpec<FileId, Policy> POLICIES =
       new TableSpec<>("policies", Keys.FILE, TierCodecs.POLICY);
 
+  /**
+   * For each policy that was set after a metadata restore, the counter {@code RESTORED_ATTEMPTS_TO}
+   * at that time. Since feature level 9.
+   */
+  public static final TableSpec<FileId, Long> POLICIES_SINCE_RESTORE =
+      new TableSpec<>("policies-since-restore", Keys.FILE, Keys.NUMBER);
+
+  /**
+   * The policy with a key that applied to a snapshot's source, by the snapshot's top directory.
+   * Since feature level 9.
+   */
+  public static final TableSpec<FileId, Policy> SNAPSHOT_POLICIES =
+      new TableSpec<>("snapshot-policies", Keys.FILE, TierCodecs.POLICY);
+
   /** The quotas of directories. Each of them has a complete row in {@link #USAGE}. */
   public static final TableSpec<FileId, Quota> QUOTAS =
       new TableSpec<>("quotas", Keys.FILE, FileRowCodecs.QUOTA);

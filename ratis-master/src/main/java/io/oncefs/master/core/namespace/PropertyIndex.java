@@ -202,6 +202,40 @@ public final class PropertyIndex {
     return null;
   }
 
+  /**
+   * Returns the policy that applies to a row or, if the row is in a snapshot, the one that its
+   * original had.
+   */
+  public @Nullable Policy originalPolicy(FileRow row) {
+    if (!row.isInSnapshot()) {
+      AppliedPolicy applied = policy(row);
+      return applied == null ? null : applied.policy();
+    }
+    for (FileRow each : tree.lineage(row)) {
+      Saved saved = source.rows(NamespaceTables.SAVED_PROPERTIES).get(each.id());
+      Policy policy =
+          saved == null || saved.policy() == null
+              ? source.rows(NamespaceTables.SNAPSHOT_POLICIES).get(each.id())
+              : saved.policy();
+      if (policy != null) {
+        return policy;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Whether the policy of a row was set before a metadata restore, so that the lost masters may
+   * have changed it.
+   */
+  public boolean hasRestoredPolicy(FileRow row) {
+    long restore = Counters.read(source, Counters.Counter.RESTORED_ATTEMPTS_TO);
+    AppliedPolicy applied = restore == 0 ? null : policy(row);
+    return applied != null
+        && !Objects.equals(
+            source.rows(NamespaceTables.POLICIES_SINCE_RESTORE).get(applied.setOn()), restore);
+  }
+
   /** Returns what lies below a directory, or null if that is not counted. */
   public @Nullable Usage usage(FileId directory) {
     UsageRow row = source.rows(NamespaceTables.USAGE).get(directory);

@@ -27,6 +27,7 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TierChange.RemoveTier;
 import io.oncefs.protocol.TierChange.SetTier;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.ImageId;
@@ -184,6 +185,9 @@ final class TierOperations {
       if (change.discardLost()) {
         counters.raise(Counter.LOST_DISCARDED_TO, counters.get(Counter.SPARED_TO));
       }
+      if (change.acceptUnencrypted()) {
+        counters.raise(Counter.UNENCRYPTED_ACCEPTED_TO, counters.get(Counter.RESTORED_ATTEMPTS_TO));
+      }
       return DONE;
     }
   }
@@ -226,6 +230,10 @@ final class TierOperations {
         return unknown(policy.tier(), context);
       }
       context.namespace().set(NamespaceTables.POLICIES, found.id(), policy);
+      long restore = context.counters().get(Counter.RESTORED_ATTEMPTS_TO);
+      if (restore > 0 && context.counters().supports(FeatureLevel.V9)) {
+        context.namespace().set(NamespaceTables.POLICIES_SINCE_RESTORE, found.id(), restore);
+      }
       return OperationContext.status(change.path(), found);
     }
 

@@ -74,6 +74,11 @@ public final class Counters {
     /** An administrator has given up the chunks below this id that only lost masters knew of. */
     LOST_DISCARDED_TO("lost-discarded-to", 0),
 
+    /**
+     * An administrator has accepted the unencrypted objects of lost masters' uploads with lower
+     * numbers.
+     */
+    UNENCRYPTED_ACCEPTED_TO("unencrypted-accepted-to", 0),
     /** The number of tiers. While it is 0, the tables of images are empty. */
     TIERS("tiers", 0),
     /** The number of change feeds that are not retired. */

@@ -19,6 +19,7 @@ import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.SnapshotRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.file.FileProperties.Saved;
 import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.protocol.security.Permission;
@@ -73,6 +74,11 @@ public final class SnapshotBuilder {
     FileRow root = copy(source, parent, name, nowMillis);
     namespace.set(NamespaceTables.SNAPSHOTS, root.id(), new SnapshotRow(sourcePath, nowMillis));
     counters.add(Counter.BUILDING_SNAPSHOT, root.id().value());
+    Policy policy =
+        counters.supports(FeatureLevel.V9) ? namespace.properties().originalPolicy(source) : null;
+    if (policy != null && !policy.key().isEmpty()) {
+      namespace.set(NamespaceTables.SNAPSHOT_POLICIES, root.id(), policy);
+    }
     return root;
   }
 

@@ -158,7 +158,7 @@ final class ChunkMove {
     } else if (holders.isEmpty()) {
       recall();
     } else if (goal != null) {
-      beginUpload(goal, holders.get(0));
+      unlessKeyIsUnrecorded(() -> beginUpload(goal, holders.get(0)));
     } else if (image != null && holders.size() >= replicasNeeded()) {
       verifyReplicas(image, 0);
     } else {
@@ -181,6 +181,28 @@ final class ChunkMove {
           } else {
             verify(image, done);
           }
+        });
+  }
+
+  /**
+   * Below feature level 9, the key of an adopted image cannot be recorded. Its chunk then waits for
+   * that level, because it would be uploaded without the key.
+   */
+  private void unlessKeyIsUnrecorded(Runnable upload) {
+    ImageLocation image = state.image();
+    if (image == null || image.encoding().known() || state.damaged()) {
+      upload.run();
+      return;
+    }
+    context.call(
+        live.get(0),
+        new ChunkRequest.DescribeImage(image),
+        reply -> {
+          boolean mayHaveKey =
+              reply instanceof ChunkReply.Encoding found
+                  ? found.encoding().key() != null
+                  : TierContext.isRefused(reply, Code.UNAVAILABLE);
+          (mayHaveKey ? done : upload).run();
         });
   }
 

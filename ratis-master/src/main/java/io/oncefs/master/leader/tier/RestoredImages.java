@@ -3,18 +3,22 @@ package io.oncefs.master.leader.tier;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.command.ImageStep;
 import io.oncefs.master.model.command.ImageStep.Kind;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.ServerRow;
+import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkReply.StoredImage;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.RecallImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.tier.ImageEncoding;
+import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,6 +59,10 @@ final class RestoredImages {
 
   private final Set<StoredImage> listedInSweep = new HashSet<>();
   private final Map<ChunkId, Replica> recalled = new HashMap<>();
+
+  /** The queued objects that were refused because they are not encrypted. */
+  private final Set<ImageId> unencrypted = new LinkedHashSet<>();
+
   private boolean swept;
   private boolean busy;
   private long dueNanos;
@@ -78,6 +86,9 @@ final class RestoredImages {
   /** Notes that the whole bucket was listed. */
   void onSweepEnded() {
     swept = true;
+    toRecall.stream()
+        .filter(each -> !listedInSweep.contains(each))
+        .forEach(each -> unencrypted.remove(each.id()));
     toRecall.retainAll(listedInSweep);
     listedInSweep.clear();
   }
@@ -117,6 +128,8 @@ final class RestoredImages {
           dueNanos = context.nanos() + (settled ? 0 : RETRY_NANOS);
           if (queue.remove(object) && !settled) {
             queue.add(object);
+          } else {
+            unencrypted.remove(object.id());
           }
         };
     busy = true;
@@ -124,10 +137,65 @@ final class RestoredImages {
       // A recalled object is adopted once its chunk is sealed.
       end.accept(chunk == null || !chunk.isOpen());
     } else if (recalling) {
-      recall(live.get(0), object, end);
+      ifAcceptable(
+          live.get(0),
+          locate(tier, object, Position.ZERO),
+          chunk,
+          end,
+          image -> recall(live.get(0), object, image, end));
     } else {
-      adopt(live.get(0), locate(tier, object, Objects.requireNonNull(chunk.decision()).at()), end);
+      ifAcceptable(
+          live.get(0),
+          locate(tier, object, Objects.requireNonNull(chunk.decision()).at()),
+          chunk,
+          end,
+          image -> adopt(live.get(0), image, end));
     }
+  }
+
+  /**
+   * Goes on with an object unless it lacks the encryption that its policy asks for. The location
+   * that is passed on then names its key, so that the next read authenticates it.
+   */
+  private void ifAcceptable(
+      ServerRow server,
+      ImageLocation image,
+      ChunkRow chunk,
+      Consumer<Boolean> end,
+      Consumer<ImageLocation> next) {
+    if (!context.read(
+        rows ->
+            new StorageGoal(rows, context.clusterTimeMillis()).needsEncrypted(image.id(), chunk))) {
+      unencrypted.remove(image.id());
+      next.accept(image);
+      return;
+    }
+    context.call(
+        server,
+        new ChunkRequest.DescribeImage(image),
+        reply -> {
+          if (!(reply instanceof ChunkReply.Encoding found)) {
+            end.accept(!chunk.isOpen() && TierContext.isRefused(reply, Code.CORRUPT));
+          } else if (found.encoding().key() != null) {
+            next.accept(image.withEncoding(found.encoding()));
+          } else {
+            unencrypted.add(image.id());
+            end.accept(context.read(rows -> new TierIndex(rows).hasIntactImage(chunk.id())));
+          }
+        });
+  }
+
+  /** Says which object is not adopted because it is not encrypted, or returns an empty string. */
+  String refusal() {
+    return unencrypted.isEmpty()
+        ? ""
+        : "the restored masters do not use "
+            + unencrypted.size()
+            + " of its objects, such as "
+            + unencrypted.iterator().next().name()
+            + ", because they are not encrypted although their policy has a key; if they were"
+            + " uploaded under a policy without a key, run `oncefs metadata confirm --yes"
+            + " --accept-unencrypted`";
   }
 
   static ImageLocation locate(Tier tier, StoredImage object, Position sealedAt) {
@@ -140,10 +208,11 @@ final class RestoredImages {
     return swept && toRecall.isEmpty() && toAdopt.isEmpty();
   }
 
-  private void recall(ServerRow server, StoredImage object, Consumer<Boolean> end) {
+  private void recall(
+      ServerRow server, StoredImage object, ImageLocation image, Consumer<Boolean> end) {
     context.run(
         server,
-        new RecallImage(locate(tier, object, Position.ZERO)),
+        new RecallImage(image),
         reply -> {
           if (reply instanceof ChunkReply.Done) {
             recalled.put(object.id().chunk(), new Replica(server.store(), server.generation()));

@@ -11,6 +11,7 @@ import io.oncefs.master.model.command.ImageStep.Kind;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.ImageRow;
 import io.oncefs.master.model.row.ServerRow;
+import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.StoredImage;
@@ -168,6 +169,7 @@ final class TierSweep {
         page.images().stream()
             .collect(Collectors.groupingBy(each -> each.id().chunk(), Collectors.counting()));
     List<ImageStep> steps = new ArrayList<>();
+    StorageGoal goals = new StorageGoal(rows, context.clusterTimeMillis());
     for (StoredImage each : page.images()) {
       ChunkRow chunk = new ChunkIndex(rows).row(each.id().chunk());
       TierIndex.Fate fate = index.fateOf(tier.name(), each.id(), chunk);
@@ -177,7 +179,10 @@ final class TierSweep {
       } else if (fate == TierIndex.Fate.DELETE) {
         steps.add(ImageStep.of(Kind.ORPHAN, tier.name(), each.id()));
       } else if (fate == TierIndex.Fate.ADOPT && chunk != null) {
-        if (image == null && !chunk.isOpen() && objectCounts.getOrDefault(chunk.id(), 0L) == 1) {
+        if (image == null
+            && !chunk.isOpen()
+            && objectCounts.getOrDefault(chunk.id(), 0L) == 1
+            && !goals.needsEncrypted(each.id(), chunk)) {
           // It needs no check, because it replaces nothing, and every read is checked.
           steps.add(ImageStep.of(Kind.ADOPT, RestoredImages.locate(tier, each, Position.ZERO)));
           present.add(chunk.id());

@@ -273,6 +273,8 @@ public final class Tiering {
       }
     }
     String error = context.health(name).error();
+    TierSweep sweep = sweeps.get(name);
+    error = error.isEmpty() && sweep != null ? sweep.restored().refusal() : error;
     return error.isEmpty() && scan.lacksKey(name)
         ? "a policy names a destroyed key, so its chunks cannot move; change that policy"
         : error;

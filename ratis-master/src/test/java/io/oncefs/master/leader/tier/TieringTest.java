@@ -306,4 +306,58 @@ class TieringTest {
     assertEquals(0, status().backlogBytes());
     assertEquals(FIRST, cluster.describe(chunk).image().encoding().key());
   }
+
+  /** Restores the masters, and puts an object of the lost masters into the bucket. */
+  private void restoreWithObject(ChunkInfo chunk, ImageEncoding encoding) {
+    cluster.members.forEach(FakeQuorum.Member::restore);
+    ImageId ofLostMasters = new ImageId(id(chunk), 500);
+    bucket.objects.add(ofLostMasters);
+    bucket.encodings.put(ofLostMasters, encoding);
+    bucket.down = false;
+    cluster.lead(2);
+    change(new TierChange.ConfirmRestore(cluster.freshRequest(), false));
+    cluster.advance(2 * SETTLE_MILLIS);
+  }
+
+  @Test
+  void aRestoredPolicyRemovesNoKeyUntilItIsSetAgain() {
+    bucket.down = true;
+    ChunkInfo chunk = write("/f");
+    restoreWithObject(chunk, ImageEncoding.of(true, FIRST));
+    assertEquals(ImageEncoding.of(false, FIRST), cluster.describe(chunk).image().encoding());
+    assertTrue(bucket.encodings.values().stream().allMatch(each -> FIRST.equals(each.key())));
+
+    setPolicy("/", TIER.name());
+    cluster.advance(SETTLE_MILLIS);
+    assertTrue(status().backlogBytes() > 0, "the chunk is being converted");
+  }
+
+  @Test
+  void anUnencryptedObjectOfAnEncryptedChunkIsAdoptedOnlyOnRequest() {
+    encrypt("/", FIRST);
+    bucket.down = true;
+    ChunkInfo chunk = write("/f");
+    loseKeys();
+    restoreWithObject(chunk, ImageEncoding.PLAIN);
+    assertFalse(isCold(chunk));
+    assertTrue(status().error().contains("--accept-unencrypted"), status().error());
+
+    change(new TierChange.ConfirmRestore(cluster.freshRequest(), false, true));
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(List.of(1L, ""), List.of(status().chunks(), status().error()));
+  }
+
+  @Test
+  void aSnapshotKeepsAKeyFromAboveItsDirectory() {
+    change(new MasterRequest.MakeDirectory(cluster.freshRequest(), "/secret/inner", true));
+    encrypt("/secret", FIRST);
+    bucket.down = true;
+    ChunkInfo chunk = write("/secret/inner/f");
+    change(new FileChange.CreateSnapshot(cluster.freshRequest(), "/snapshot", "/secret/inner"));
+    cluster.advance(SETTLE_MILLIS);
+    delete("/secret/inner/f");
+    bucket.down = false;
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(FIRST, cluster.describe(chunk).image().encoding().key());
+  }
 }

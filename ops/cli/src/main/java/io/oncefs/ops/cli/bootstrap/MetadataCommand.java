@@ -261,9 +261,7 @@ public final class MetadataCommand {
       description =
           "Declares that a restored cluster replaces the original, which must never run again. Only"
               + " then does it upload to and delete from the buckets of its tiers. Never confirm a"
-              + " rehearsal, because it would delete objects that the original needs. First set the"
-              + " policies with keys that the backup lacks, or their chunks are uploaded again"
-              + " without encryption.")
+              + " rehearsal, because it would delete objects that the original needs.")
   int confirm(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -274,6 +272,13 @@ public final class MetadataCommand {
                       + " after the backup. They belong to no file, but may hold the only copy of"
                       + " acknowledged appends.")
           boolean discardLost,
+      @Option(
+              names = "--accept-unencrypted",
+              description =
+                  "Also use the unencrypted objects that were uploaded after the backup, although"
+                      + " their policy has a key. Anyone who can write to the bucket could have"
+                      + " made them.")
+          boolean acceptUnencrypted,
       @Option(names = "--yes", description = "Confirm that the original is gone for good.")
           boolean yes)
       throws CommandFailure, InterruptedException {
@@ -286,7 +291,8 @@ public final class MetadataCommand {
               + "; nothing was done",
           "repeat this command with --yes");
     }
-    TierCommand.change(cluster, request -> new TierChange.ConfirmRestore(request, discardLost));
+    TierCommand.change(
+        cluster, request -> new TierChange.ConfirmRestore(request, discardLost, acceptUnencrypted));
     options.confirm("the cluster replaces the original", Map.of("discardLost", discardLost));
     return ExitCode.OK.number();
   }

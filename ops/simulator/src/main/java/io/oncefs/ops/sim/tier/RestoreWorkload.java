@@ -105,11 +105,13 @@ public final class RestoreWorkload extends ActorWorkload {
     }
     recover(client, lateTier);
     cluster.bucket.onChange(key -> {});
-    if (discards || !replacesOriginal) {
+    if (canConfirm) {
       run.await(
           client
               .session()
-              .change(id -> new TierChange.ConfirmRestore(id, discards), MasterReply.Deleted.class),
+              .change(
+                  id -> new TierChange.ConfirmRestore(id, discards, true),
+                  MasterReply.Deleted.class),
           "the confirmation of the restore");
       hitIf(discards, CoverageProbe.RESTORE_DISCARDED);
     }

@@ -327,6 +327,21 @@ tests:
               runbook: ops/docs/monitoring.md#oncefstierfailing
       - {alertname: OnceFSTierFailing, eval_time: 60m, exp_alerts: []}
 
+  - name: ArchiveBehind
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_archive_lag_ms{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 900x10 90000x30
+    alert_rule_test:
+      - {alertname: OnceFSArchiveBehind, eval_time: 9m, exp_alerts: []}
+      - alertname: OnceFSArchiveBehind
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: The archive of the masters' metadata lacks recent changes.
+              runbook: ops/docs/monitoring.md#oncefsarchivebehind
+
   - name: KeyUnavailable
     interval: 1m
     input_series:

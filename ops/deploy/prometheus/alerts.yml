@@ -163,6 +163,15 @@ groups:
           summary: "A chunkserver cannot use a key of cold chunks."
           runbook: ops/docs/monitoring.md#oncefskeyunavailable
 
+      - alert: OnceFSArchiveBehind
+        expr: max by (cluster) (oncefs_master_archive_lag_ms) > 60000
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The archive of the masters' metadata lacks recent changes."
+          runbook: ops/docs/monitoring.md#oncefsarchivebehind
+
       - alert: OnceFSTierDamaged
         expr: max by (cluster) (oncefs_master_tier_images_damaged) > 0
         for: 1m

@@ -4,8 +4,11 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.common.DescriptorBudget;
+import io.oncefs.master.archive.ArchiveSettings;
+import io.oncefs.master.archive.ArchiveStatus;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.core.MasterState;
+import io.oncefs.master.core.salvage.SalvagedFile;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
@@ -39,6 +42,7 @@ import io.oncefs.wire.server.GrpcLimits;
 import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,6 +107,17 @@ public final class MasterServer implements AutoCloseable {
    *     names the command that fixes it
    */
   public static MasterServer start(MasterConfig config, FaultHandler faults) throws IOException {
+    return start(config, null, faults);
+  }
+
+  /**
+   * Like {@link #start(MasterConfig, FaultHandler)}, for a master that may have an archive.
+   *
+   * @param archive null if it has none. The caller closes its store.
+   */
+  public static MasterServer start(
+      MasterConfig config, @Nullable ArchiveSettings archive, FaultHandler faults)
+      throws IOException {
     Credentials credentials =
         Credentials.forServer(config.security().tls(), CallContext.Role.MASTER);
     MasterStorage storage = MasterStorage.open(config.directory(), config.quorum(), config.self());
@@ -149,7 +164,8 @@ public final class MasterServer implements AutoCloseable {
                   masterCalls,
                   log,
                   tables,
-                  new MasterMetrics(metrics)));
+                  new MasterMetrics(metrics),
+                  archive));
       node.start();
       SecureMasterService secure = null;
       if (credentials.isEnabled()) {
@@ -262,6 +278,20 @@ public final class MasterServer implements AutoCloseable {
   /** Returns a page of the undecided transactions, as far as it has applied the log. */
   public MasterReply.Transactions undecidedTransactions(long startAfter) {
     return node.undecidedTransactions(startAfter);
+  }
+
+  public ArchiveStatus archiveStatus() {
+    return node.archiveStatus();
+  }
+
+  /** See {@link MasterNode#salvagedFiles}. */
+  public SalvagedFile.Page salvagedFiles(long after) {
+    return node.salvagedFiles(after);
+  }
+
+  /** See {@link MasterNode#endSalvage}. */
+  public CompletableFuture<Boolean> endSalvage() {
+    return node.endSalvage();
   }
 
   public LogAdmin logAdmin() {

@@ -2,6 +2,9 @@ package io.oncefs.master;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.DataDirectory;
+import io.oncefs.master.archive.ArchiveReader;
+import io.oncefs.master.archive.ArchiveStore;
+import io.oncefs.master.archive.ArchivedTables;
 import io.oncefs.master.core.MasterState;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.ratis.snapshot.Backup;
@@ -9,6 +12,7 @@ import io.oncefs.master.ratis.snapshot.UnsafeRecovery;
 import io.oncefs.master.ratis.storage.MasterDirectory;
 import io.oncefs.master.ratis.storage.MasterIdentity;
 import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.master.ratis.submit.CommandBatch;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.ReadView;
@@ -25,8 +29,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Creates the first master of a new quorum from the remains of a lost one: a master's directory or
- * a backup. It works on a copy, and leaves the source unchanged.
+ * Creates the first master of a new quorum from the remains of a lost one: a master's directory, a
+ * backup or an archive. It works on a copy, and leaves the source unchanged.
  */
 public final class MetadataRestore {
   /** Exceeds the number of ids that masters can allocate in a minute. */
@@ -77,7 +81,17 @@ public final class MetadataRestore {
         : new Backup(source)
             .owner()
             .orElseThrow(
-                () -> new IOException(source + " is neither a master directory nor a backup"));
+                () ->
+                    new IOException(
+                        source
+                            + " is neither a master directory nor a backup, and has no archive of"
+                            + " this cluster"));
+  }
+
+  /** Whether a directory is that of a master or a backup. */
+  public static boolean isSource(Path directory) throws IOException {
+    return MasterStorage.identityIn(directory).isPresent()
+        || new Backup(directory).owner().isPresent();
   }
 
   /**
@@ -98,6 +112,40 @@ public final class MetadataRestore {
       return MasterStorage.identityIn(source).isPresent()
           ? fromMaster(source, work, target)
           : fromSnapshot(source, work, target);
+    } finally {
+      DurableFiles.deleteTree(work);
+    }
+  }
+
+  /** Decides whether what an archive has given may become the new quorum. */
+  public interface Approval<E extends Exception> {
+    void check(ArchiveReader.Result read) throws E;
+  }
+
+  /**
+   * Restores from an archive into {@code target}, which must be empty.
+   *
+   * @throws IOException if the archive does not answer, or has no usable snapshot
+   */
+  public <E extends Exception> Restored restore(
+      ArchiveStore archive, Path target, Approval<E> approval) throws IOException, E {
+    Path work = MasterDirectory.scratch(target, "work");
+    try (ArchivedTables archived =
+        new ArchivedTables(
+            () -> {
+              DurableFiles.deleteTree(work);
+              return RocksTables.open(DataDirectory.create(work), RocksMemory.small());
+            },
+            (state, entry) ->
+                CommandBatch.apply(state::apply, entry.position(), entry.commands().toBytes()))) {
+      ArchiveReader.Result read = ArchiveReader.read(archive, archived);
+      approval.check(read);
+      return createMaster(
+          archived.tables(),
+          archived.state(),
+          new UnsafeRecovery.Replay(
+              read.position(), read.position().index() - read.snapshotIndex()),
+          target);
     } finally {
       DurableFiles.deleteTree(work);
     }
@@ -147,7 +195,7 @@ public final class MetadataRestore {
     AppliedPosition last = replay.position();
     long floor = MasterState.skipPast(beyondChunk, idFloor(host.clock().wallMillis()));
     tables.apply(
-        new AppliedPosition(last.term(), last.index() + 1),
+        new AppliedPosition(last.term(), Math.max(last.index(), tables.applied().index()) + 1),
         () -> {
           state.skipIdsAfterRestore(floor);
           if (replacesOriginal) {

@@ -457,8 +457,8 @@ public sealed interface ChunkRequest {
     }
   }
 
-  /** Asks a replica for its state, for an operator. */
-  @SentBy(ADMIN)
+  /** Asks a replica for its state, for an operator or a salvage. */
+  @SentBy({MASTER, ADMIN})
   record Inspect(ChunkId chunk) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -584,7 +584,7 @@ public sealed interface ChunkRequest {
    * Asks a server how an image is stored, which needs no key. The reply is {@link
    * ChunkReply.Encoding} or {@code CORRUPT}.
    */
-  @SentBy(MASTER)
+  @SentBy({MASTER, ADMIN})
   record DescribeImage(ImageLocation image) implements TierTask {
     @Override
     public Tier tier() {

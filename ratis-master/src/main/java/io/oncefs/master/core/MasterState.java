@@ -20,6 +20,8 @@ import io.oncefs.master.core.requests.Requests;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.core.salvage.LostAndFound;
+import io.oncefs.master.core.salvage.Salvage;
 import io.oncefs.master.core.servers.Registration;
 import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.log.codec.EntryCodec;
@@ -62,6 +64,8 @@ public final class MasterState {
   private final Transactions transactions;
   private final Feeds feeds;
   private final Mirrors mirrors;
+  private final LostAndFound lostAndFound;
+  private final Salvage salvage;
   private final Consumer<LoggedDecision> onDecision;
 
   public MasterState(TableStore store) {
@@ -83,7 +87,18 @@ public final class MasterState {
     this.replicaCommands = new ReplicaCommands(tables, chunks, counters);
     this.images = new ChunkImages(tables, chunks, replicaCommands);
     this.operations = OperationContext.of(tables, counters, namespace);
-    this.seals = new Seals(tables, chunks, namespace, tails, operations.extents(), replicaCommands);
+    this.lostAndFound =
+        new LostAndFound(counters, namespace, operations.extents(), operations.snapshots());
+    this.salvage = new Salvage(counters, namespace, tails, lostAndFound);
+    this.seals =
+        new Seals(
+            tables,
+            chunks,
+            namespace,
+            tails,
+            operations.extents(),
+            replicaCommands,
+            lostAndFound::keepCut);
     this.reservations = new ChunkReservations(counters);
     this.publisher = new ChunkPublisher(tables, chunks, namespace, replicaCommands, reservations);
     this.registration = new Registration(tables, counters);
@@ -158,6 +173,7 @@ public final class MasterState {
     replicaCommands.cancelDrops();
     images.afterRestore();
     feeds.afterRestore();
+    salvage.afterRestore();
     // The lost masters may have undeleted entries of the trash, so their expiry starts over.
     counters.raise(Counter.RESTORE_TIME_MILLIS, counters.get(Counter.CLUSTER_TIME_MILLIS));
   }
@@ -254,6 +270,7 @@ public final class MasterState {
       Result result = seals.seal(command, nowMillis);
       if (result instanceof Result.Decided decided && decided.first()) {
         onDecision.accept(LoggedDecision.of(decided.chunk(), nowMillis));
+        lostAndFound.removeIfEmpty(decided.chunk().description().file(), nowMillis);
       }
       recordIfOpened(result instanceof Result.Decided decided ? decided.nextTail() : null);
       return result;
@@ -292,6 +309,20 @@ public final class MasterState {
     @Override
     public Result extendDigests(Command.ExtendDigests command) {
       return digests.extend(command.rows());
+    }
+
+    @Override
+    public Result adoptChunk(Command.AdoptChunk command) {
+      Result result = salvage.adopt(command, nowMillis);
+      recordIfOpened(result);
+      return result;
+    }
+
+    @Override
+    public Result endSalvage(Command.EndSalvage command) {
+      counters.reset(Counter.SALVAGING);
+      transactions.abortRestored(new Stamp(nowMillis, clusterTimeMillis));
+      return new Result.Cleared(1);
     }
 
     @Override

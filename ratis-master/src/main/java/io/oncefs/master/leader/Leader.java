@@ -3,6 +3,7 @@ package io.oncefs.master.leader;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.context.DeletionHold;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.context.ProposalResult;
@@ -20,6 +21,8 @@ import io.oncefs.master.leader.gc.GarbageCollector;
 import io.oncefs.master.leader.replication.ChunkReportReconciler;
 import io.oncefs.master.leader.replication.ReplicationMonitor;
 import io.oncefs.master.leader.replication.SuspectReplicas;
+import io.oncefs.master.leader.salvage.Salvager;
+import io.oncefs.master.leader.tier.LostChunks;
 import io.oncefs.master.leader.tier.Tiering;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
@@ -50,6 +53,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,8 +89,11 @@ public final class Leader implements SealContext {
   private final GarbageCollector garbageCollector;
   private final FileMaintenance files;
   private final ClusterTime time;
-  private final Tiering.Environment tierEnvironment;
+  private final Function<LostChunks, Tiering.Environment> tierEnvironment;
   private Tiering tiering;
+  private final Salvager.Environment salvageEnvironment;
+  private Salvager salvager;
+  private final DeletionHold deletions;
   private long gcDueNanos;
 
   public Leader(
@@ -98,8 +105,10 @@ public final class Leader implements SealContext {
       Liveness liveness,
       Proposer proposer,
       ChunkCalls calls,
-      MasterMetrics metrics) {
+      MasterMetrics metrics,
+      DeletionHold deletions) {
     this.self = self;
+    this.deletions = deletions;
     this.clock = host.clock();
     this.views = views;
     this.liveness = liveness;
@@ -131,7 +140,8 @@ public final class Leader implements SealContext {
             clock,
             maintenance.censusMillis(),
             this::suspectReplica,
-            (fragment, stored, chunk) -> tiering().onRestoredFragment(fragment, stored, chunk));
+            (fragment, stored, chunk) -> tiering().onRestoredFragment(fragment, stored, chunk),
+            (index, location, summary) -> salvager().onListed(index, location, summary));
     this.repairs =
         new ReplicationMonitor(
             maintenance,
@@ -152,21 +162,35 @@ public final class Leader implements SealContext {
             chunk -> seal(chunk, SealReason.REQUESTED),
             file -> allocator.openAny(file, tail -> {}));
     this.time = new ClusterTime(proposer, views);
-    this.tierEnvironment =
-        new Tiering.Environment(
-            host,
+    this.salvageEnvironment =
+        new Salvager.Environment(
             loop,
             proposer,
             views,
-            liveness,
             calls,
-            metrics,
-            maintenance.censusMillis(),
-            chunk -> seal(chunk, SealReason.REQUESTED),
-            file -> allocator.openAny(file, tail -> {}),
-            this::suspectReplica,
-            suspects::isUnrepairable);
-    this.tiering = new Tiering(tierEnvironment);
+            reconciler::unlisted,
+            reconciler::forgetListings,
+            () -> tiering().awaitedBySalvage(),
+            this::sealForSalvage);
+    this.salvager = new Salvager(salvageEnvironment);
+    this.tierEnvironment =
+        lostChunks ->
+            new Tiering.Environment(
+                host,
+                loop,
+                proposer,
+                views,
+                liveness,
+                calls,
+                metrics,
+                maintenance.censusMillis(),
+                chunk -> seal(chunk, SealReason.REQUESTED),
+                file -> allocator.openAny(file, tail -> {}),
+                this::suspectReplica,
+                suspects::isUnrepairable,
+                lostChunks,
+                deletions);
+    this.tiering = new Tiering(tierEnvironment.apply(salvager));
   }
 
   public void begin(long term) {
@@ -188,7 +212,9 @@ public final class Leader implements SealContext {
     suspects.end();
     reconciler.end();
     tiering.end();
-    tiering = new Tiering(tierEnvironment);
+    salvager.end();
+    salvager = new Salvager(salvageEnvironment);
+    tiering = new Tiering(tierEnvironment.apply(salvager));
   }
 
   /** Runs the work that is due. Call it every few hundred milliseconds. */
@@ -202,6 +228,7 @@ public final class Leader implements SealContext {
     reconciler.tick();
     suspects.tick();
     tiering.tick();
+    salvager.tick();
     sealOverdue();
     files.buildSnapshot();
     long now = clock.nanos();
@@ -235,6 +262,28 @@ public final class Leader implements SealContext {
     if (row != null && row.isOpen()) {
       sealer.seal(row, reason);
     }
+  }
+
+  private void sealForSalvage(ChunkId chunk, Consumer<Boolean> then) {
+    ChunkRow row = chunk(chunk);
+    if (row == null) {
+      then.accept(true);
+    } else {
+      sealer.seal(
+          row,
+          SealReason.REQUESTED,
+          null,
+          false,
+          outcome -> then.accept(outcome instanceof SealOutcome.Decided));
+    }
+  }
+
+  public Salvager salvager() {
+    return salvager;
+  }
+
+  public DeletionHold deletions() {
+    return deletions;
   }
 
   public ChunkAllocator allocator() {
@@ -427,7 +476,12 @@ public final class Leader implements SealContext {
 
   @Override
   public SearchResult search(ChunkId chunk) {
-    return tiering.search(chunk, reconciler.search(chunk));
+    return salvager.search(chunk, tiering.search(chunk, reconciler.search(chunk)));
+  }
+
+  @Override
+  public boolean isSalvaging() {
+    return views.read(rows -> new ChunkIndex(rows).isSalvaging());
   }
 
   @Override
@@ -455,6 +509,7 @@ public final class Leader implements SealContext {
   public void decided(ChunkInfo sealed) {
     ChunkId chunk = sealed.description().chunk();
     damageSeals.takeRemembered(chunk).forEach(each -> suspectReplica(each, chunk));
+    salvager.onSealed(chunk);
     allocator.sealed(sealed);
   }
 

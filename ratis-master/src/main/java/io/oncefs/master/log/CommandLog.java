@@ -1,5 +1,6 @@
 package io.oncefs.master.log;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,15 @@ public interface CommandLog extends AutoCloseable {
    *     the voters are being changed
    */
   @Nullable LeaderInfo leaderInfo();
+
+  /**
+   * Reads an entry that this node has applied. It may block, and is thread-safe.
+   *
+   * @return null if the log no longer has the entry
+   */
+  default @Nullable AppliedEntry read(long index) throws IOException {
+    return null;
+  }
 
   /** Returns this node's local view of the log, without waiting for another node. */
   LogStatus status();

@@ -1,6 +1,8 @@
 package io.oncefs.master.ratis;
 
 import io.oncefs.common.Id128;
+import io.oncefs.common.Slice;
+import io.oncefs.master.log.AppliedEntry;
 import io.oncefs.master.log.CommandApplier;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.CommandLog.Priority;
@@ -44,6 +46,7 @@ import io.oncefs.master.ratis.workaround.RatisExitGuard;
 import io.oncefs.master.ratis.workaround.ReceivedVotes;
 import io.oncefs.master.ratis.workaround.RoleReader;
 import io.oncefs.master.ratis.workaround.StuckDiskMonitor;
+import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.ConnectionLimit;
@@ -54,6 +57,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -353,6 +357,21 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   @Override
   public CompletableFuture<Void> changeVoters(Set<NodeId> leaving, List<Voter> joining) {
     return voterChanges.join(leaving, joining);
+  }
+
+  @Override
+  public @Nullable AppliedEntry read(long index) throws IOException {
+    LogEntryProto entry;
+    try {
+      entry = division.getRaftLog().get(index);
+    } catch (IllegalStateException closed) {
+      throw new IOException("the log is closed", closed);
+    }
+    return entry == null
+        ? null
+        : new AppliedEntry(
+            new AppliedPosition(entry.getTerm(), index),
+            Slice.of(entry.getStateMachineLogEntry().getLogData().toByteArray()));
   }
 
   @Override

@@ -25,6 +25,9 @@ public interface SealContext {
    */
   boolean isRestored(ChunkId chunk);
 
+  /** Whether the chunks that only lost masters knew of are still being looked for. */
+  boolean isSalvaging();
+
   /**
    * Returns the LSN from which an open chunk may hold rounds of transactions whose commits were
    * lost in a metadata restore, or -1 if it can hold none.

@@ -55,6 +55,8 @@ public final class SealCoordinator {
   private final Set<String> alarmed = new HashSet<>();
   private Set<StoreId> expired = Set.of();
   private boolean proposed;
+  private boolean salvaging;
+  private @Nullable Position lostSeal;
   private @Nullable Long graceEndNanos;
 
   /**
@@ -66,6 +68,14 @@ public final class SealCoordinator {
     for (Replica replica : replicas) {
       fences.put(replica.store(), new FenceState(replica));
     }
+  }
+
+  /**
+   * Says that a chunk of the lost masters may follow this one. The end is then chosen only after a
+   * search, because it must be the one that this successor names.
+   */
+  public void expectSuccessor() {
+    salvaging = true;
   }
 
   /** Fences all replicas. */
@@ -152,7 +162,9 @@ public final class SealCoordinator {
   public List<SealEffect> searched(SearchResult result, long nowNanos) {
     List<SealEffect> effects = new ArrayList<>();
     boolean mayBeElsewhere = !result.silent().isEmpty() || result.awaitsTiers();
-    boolean complete = result.unasked().isEmpty() && !(mayBeElsewhere && hasEmptyReplica());
+    lostSeal = result.sealedAt();
+    boolean complete =
+        result.unasked().isEmpty() && !result.surveying() && !(mayBeElsewhere && hasEmptyReplica());
     Replica recalled = result.recalled();
     if (recalled != null) {
       // The store may have answered before it got the replica. Its new answer is conclusive.
@@ -238,7 +250,12 @@ public final class SealCoordinator {
       return;
     }
     FenceReplies deciding = restored ? usable.ofHolders() : usable;
-    Position at = deciding.end(message -> alarm(effects, message));
+    Position known = usable.isSealed() ? null : lostSeal;
+    boolean held = known != null && !usable.valid(known).isEmpty();
+    if (known != null && !held && !othersExpired) {
+      return;
+    }
+    Position at = held ? known : deciding.end(message -> alarm(effects, message));
     if (at != null) {
       proposed = true;
       effects.add(new SealEffect.Propose(at, usable.valid(at)));
@@ -247,7 +264,8 @@ public final class SealCoordinator {
 
   /** Whether these replies alone show where the chunk was sealed, or that no replica was moved. */
   private boolean isConclusive(FenceReplies usable) {
-    return usable.isSealed() || (usable.isMajorityOf(fences.size()) && !hasEmptyReplica());
+    return usable.isSealed()
+        || (!salvaging && usable.isMajorityOf(fences.size()) && !hasEmptyReplica());
   }
 
   /**

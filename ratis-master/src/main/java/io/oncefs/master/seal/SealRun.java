@@ -73,6 +73,9 @@ final class SealRun {
     this.sealer = sealer;
     this.coordinator =
         new SealCoordinator(row.id(), row.replicas(), sealer.context().isRestored(row.id()));
+    if (sealer.context().isSalvaging()) {
+      coordinator.expectSuccessor();
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.oncefs.master.seal;
 
+import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.model.Replica;
 import java.util.List;
@@ -13,20 +14,29 @@ import org.jspecify.annotations.Nullable;
  * @param silent stores that have not listed them either, and whose leases have expired
  * @param awaitsTiers whether the chunk may have an image that has not been found or recalled yet
  * @param recalled the replica that was made from its image; null if none
+ * @param sealedAt where the lost masters have sealed the chunk; null if that is not known
+ * @param surveying whether the salvage may still find that out
  */
 public record SearchResult(
     List<Replica> found,
     List<StoreId> unasked,
     List<StoreId> silent,
     boolean awaitsTiers,
-    @Nullable Replica recalled) {
+    @Nullable Replica recalled,
+    @Nullable Position sealedAt,
+    boolean surveying) {
   public SearchResult(List<Replica> found, List<StoreId> unasked, List<StoreId> silent) {
-    this(found, unasked, silent, false, null);
+    this(found, unasked, silent, false, null, null, false);
   }
 
   /** Returns this result with that of the search in the tiers. */
   public SearchResult withTiers(boolean awaited, @Nullable Replica fromImage) {
-    return new SearchResult(found, unasked, silent, awaited, fromImage);
+    return new SearchResult(found, unasked, silent, awaited, fromImage, sealedAt, surveying);
+  }
+
+  /** Returns this result with what the salvage knows. */
+  public SearchResult withSalvage(@Nullable Position lostSeal, boolean incomplete) {
+    return new SearchResult(found, unasked, silent, awaitsTiers, recalled, lostSeal, incomplete);
   }
 
   public SearchResult {

@@ -258,15 +258,16 @@ final class HeartbeatHandler {
             request.from(),
             DROPS_SCANNED_MAX,
             max,
-            row -> isReplaced(rows, row, request.store(), now));
+            (row, order) ->
+                row == null
+                    ? leader.deletions().allowsOrder(order)
+                    : isReplaced(rows, row, request.store(), now));
     return new MasterReply.Orders(drops.orders(), index.copies(request.store(), max), drops.next());
   }
 
-  private boolean isReplaced(
-      RowSource rows, @Nullable ChunkRow row, StoreId leaving, long nowNanos) {
-    ChunkRow.Decision decision = row == null ? null : row.decision();
-    return row == null
-        || decision == null
+  private boolean isReplaced(RowSource rows, ChunkRow row, StoreId leaving, long nowNanos) {
+    ChunkRow.Decision decision = row.decision();
+    return decision == null
         || new TierIndex(rows).hasIntactImage(row.id())
         || (row.isFragment()
             && new ChunkIndex(rows)

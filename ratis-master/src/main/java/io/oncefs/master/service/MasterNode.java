@@ -2,7 +2,12 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.InvariantBroken;
+import io.oncefs.master.archive.ArchiveSettings;
+import io.oncefs.master.archive.ArchiveStatus;
+import io.oncefs.master.archive.Archiver;
+import io.oncefs.master.context.DeletionHold;
 import io.oncefs.master.context.MasterMetrics;
+import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.Counts;
@@ -10,9 +15,11 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.salvage.SalvagedFile;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.leader.Leader;
+import io.oncefs.master.leader.salvage.SalvageStatus;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LeadershipListener;
 import io.oncefs.master.log.PeerStatus;
@@ -37,6 +44,7 @@ import io.oncefs.runtime.Host;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +71,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final Liveness liveness;
   private final Proposer proposer;
   private final Leader leader;
+  private final @Nullable Archiver archiver;
   private final FeatureLevelGate levels;
   private final NamespaceChangeHandler changes;
   private final HeartbeatHandler servers;
@@ -86,7 +95,24 @@ public final class MasterNode implements MasterService, AutoCloseable {
       CommandLog log,
       TableStore tables,
       MasterMetrics metrics) {
+    this(settings, host, chunkservers, peers, log, tables, metrics, null);
+  }
+
+  /**
+   * @param archive null if the cluster has none
+   */
+  public MasterNode(
+      NodeSettings settings,
+      Host host,
+      ChunkCalls chunkservers,
+      MasterCalls peers,
+      CommandLog log,
+      TableStore tables,
+      MasterMetrics metrics,
+      @Nullable ArchiveSettings archive) {
     this.settings = settings;
+    Archiver archiving = archive == null ? null : new Archiver(archive, host, log, tables);
+    this.archiver = archiving;
     this.clock = host.clock();
     this.sampleDueNanos = clock.nanos();
     this.log = log;
@@ -111,7 +137,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
             liveness,
             proposer,
             calls,
-            metrics);
+            metrics,
+            new DeletionHold(tables, clock, archiving == null ? null : archiving::archivedIndex));
     this.levels =
         new FeatureLevelGate(
             new ServerLevels(
@@ -165,11 +192,15 @@ public final class MasterNode implements MasterService, AutoCloseable {
           }
         });
     loop.execute(this::tick);
+    if (archiver != null) {
+      archiver.start();
+    }
   }
 
   private void tick() {
     long now = clock.nanos();
     liveness.tick(now);
+    leader.deletions().tick();
     leader.tick();
     levels.tick();
     hasRoom = log.hasRoom();
@@ -316,12 +347,23 @@ public final class MasterNode implements MasterService, AutoCloseable {
         () -> {
           ChunkRow row = views.read(rows -> new ChunkIndex(rows).row(request.chunk()));
           if (row == null) {
-            answer.accept(TableQueries.noSuchChunk(request.chunk()));
+            answer.accept(views.read(rows -> unknownChunk(new ChunkIndex(rows), request.chunk())));
           } else {
             seal(row, request, answer);
           }
         },
         cause -> answer.accept(replies.failed(cause)));
+  }
+
+  /** The writer of a chunk that is about to be salvaged can go on afterwards. */
+  private static Failed unknownChunk(ChunkIndex index, ChunkId chunk) {
+    return index.isSalvaging() && index.isLost(chunk)
+        ? new Failed(
+            Code.UNAVAILABLE,
+            "the masters were restored, and have not salvaged "
+                + chunk
+                + " yet; see `oncefs metadata report`")
+        : TableQueries.noSuchChunk(chunk);
   }
 
   private void seal(ChunkRow row, MasterRequest.SealChunk request, Consumer<MasterReply> answer) {
@@ -366,7 +408,9 @@ public final class MasterNode implements MasterService, AutoCloseable {
         views.read(this::transactions),
         views.read(Counters::level),
         proposer.isLeader() ? leader.tiering().status() : MasterReply.Tiers.NONE,
-        views.read(rows -> MirrorSummary.of(rows, proposer.now())));
+        views.read(rows -> MirrorSummary.of(rows, proposer.now())),
+        archiveStatus(),
+        proposer.isLeader() ? leader.salvager().status() : SalvageStatus.COMPLETE);
   }
 
   private TransactionSummary transactions(RowSource rows) {
@@ -380,9 +424,41 @@ public final class MasterNode implements MasterService, AutoCloseable {
     return views.read(rows -> new TransactionIndex(rows).undecided(startAfter));
   }
 
+  /** Returns the current state of the archive. Thread-safe and non-blocking. */
+  public ArchiveStatus archiveStatus() {
+    return archiver == null ? ArchiveStatus.NONE : archiver.status();
+  }
+
+  /** Returns a page of the files that the salvage after a restore has changed or made. */
+  public SalvagedFile.Page salvagedFiles(long after) {
+    return views.read(rows -> SalvagedFile.list(rows, after));
+  }
+
+  /**
+   * Lets the restored files grow although the salvage is incomplete. Completes with false if that
+   * was not logged.
+   */
+  public CompletableFuture<Boolean> endSalvage() {
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          if (proposer.isLeader() && !leader.isSalvaging()) {
+            ended.complete(true);
+          } else {
+            proposer.propose(
+                new Command.EndSalvage(),
+                answer -> ended.complete(answer instanceof ProposalResult.Applied));
+          }
+        });
+    return ended;
+  }
+
   /** Stops immediately, without finishing work in progress, as if the process had exited. */
   @Override
   public void close() {
+    if (archiver != null) {
+      archiver.close();
+    }
     reads.close();
     loop.close();
   }

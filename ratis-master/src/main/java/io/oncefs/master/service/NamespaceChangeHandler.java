@@ -104,11 +104,13 @@ final class NamespaceChangeHandler {
           key.level(),
           () -> leader.tiering().check(key, proposeUnlessFailed(key, user, answer)),
           answer);
-    } else if (change instanceof TierChange.ConfirmRestore confirm && confirm.discardLost()) {
-      PendingChange pending =
-          new PendingChange(
-              new Command.Change(confirm, user), answer.andThen(reply -> leader.findOrphans()));
-      levels.require(confirm.level(), pending::propose, answer);
+    } else if (change instanceof TierChange.ConfirmRestore confirm) {
+      Consumer<MasterReply> done =
+          confirm.discardLost() ? answer.andThen(reply -> leader.findOrphans()) : answer;
+      levels.require(
+          confirm.level(),
+          () -> proposeUnlessFailed(confirm, user, done).accept(leader.salvager().refusal(confirm)),
+          answer);
     } else {
       Command.Change command = new Command.Change(change, user);
       levels.require(command.level(), new PendingChange(command, answer)::propose, answer);

@@ -1,7 +1,9 @@
 package io.oncefs.master.service;
 
+import io.oncefs.master.archive.ArchiveStatus;
 import io.oncefs.master.core.Counts;
 import io.oncefs.master.core.transactions.TransactionSummary;
+import io.oncefs.master.leader.salvage.SalvageStatus;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.policy.RepairSummary;
 import io.oncefs.master.seal.SealStatus;
@@ -31,7 +33,9 @@ public record NodeStatus(
     TransactionSummary transactions,
     FeatureLevel featureLevel,
     MasterReply.Tiers tiers,
-    MirrorSummary mirrors) {
+    MirrorSummary mirrors,
+    ArchiveStatus archive,
+    SalvageStatus salvage) {
   public NodeStatus {
     servers = List.copyOf(servers);
     seals = List.copyOf(seals);

@@ -1,5 +1,8 @@
 package io.oncefs.master.tables;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Reads the committed rows of all tables as of one point in time. Later entries do not affect it.
  *
@@ -11,6 +14,15 @@ public interface ReadView extends AutoCloseable {
   AppliedPosition position();
 
   <K, V> Rows<K, V> rows(TableSpec<K, V> spec);
+
+  /**
+   * Returns the next rows of all tables, in the order of their stored keys. None are left if the
+   * result is empty.
+   *
+   * @param after the last row of the previous call; null to begin
+   * @param bytes the size at which no further row is added
+   */
+  List<RawRow> rawRows(@Nullable RawRow after, int bytes);
 
   @Override
   void close();

@@ -1,6 +1,7 @@
 package io.oncefs.master.tables;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Stores ordered, typed tables, with one atomic write for each applied log entry.
@@ -29,6 +30,9 @@ public interface TableStore extends AutoCloseable {
    * @throws IllegalStateException if the position is not ahead of {@link #applied}
    */
   void apply(AppliedPosition position, Runnable body);
+
+  /** Like {@link #apply}, for a body that stores rows of {@link ReadView#rawRows}. */
+  void load(AppliedPosition position, List<RawRow> rows);
 
   /**
    * Returns the position of the last applied entry; {@link AppliedPosition#NOTHING} in a new store.

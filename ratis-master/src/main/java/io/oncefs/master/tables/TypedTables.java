@@ -1,6 +1,9 @@
 package io.oncefs.master.tables;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,11 @@ public final class TypedTables implements TableStore {
       current = null;
       entry.close();
     }
+  }
+
+  @Override
+  public void load(AppliedPosition position, List<RawRow> rows) {
+    apply(position, () -> rows.forEach(each -> openEntry().write().put(each.key(), each.value())));
   }
 
   private void requireIdle() {
@@ -104,6 +112,23 @@ public final class TypedTables implements TableStore {
     @Override
     public <K, V> Rows<K, V> rows(TableSpec<K, V> spec) {
       return new TypedRows<>(bytes, spec, new KeySpace<>(spec.name(), spec.keys()));
+    }
+
+    @Override
+    public List<RawRow> rawRows(@Nullable RawRow after, int limit) {
+      List<RawRow> rows = new ArrayList<>();
+      // Keys that begin with a zero belong to the engine.
+      byte[] from =
+          after == null ? new byte[] {1} : Arrays.copyOf(after.key(), after.key().length + 1);
+      try (ByteCursor cursor = bytes.cursor()) {
+        long size = 0;
+        for (boolean found = cursor.seek(from); found && size < limit; found = cursor.next()) {
+          RawRow row = new RawRow(cursor.key(), cursor.value());
+          rows.add(row);
+          size += row.key().length + row.value().length;
+        }
+      }
+      return rows;
     }
 
     @Override

@@ -244,7 +244,7 @@ class OrdersTest {
                     from,
                     scannedMax,
                     10,
-                    row -> row != null && row.id().equals(deletable)));
+                    (row, order) -> row != null && row.id().equals(deletable)));
   }
 
   private Result plan(int store) {
@@ -267,7 +267,9 @@ class OrdersTest {
   private List<DropOrder> drops(int store) {
     return state.read(
         rows ->
-            new ChunkIndex(rows).drops(store(store), new ChunkId(1), 10, 10, row -> true).orders());
+            new ChunkIndex(rows)
+                .drops(store(store), new ChunkId(1), 10, 10, (row, order) -> true)
+                .orders());
   }
 
   private List<ChunkId> dropped(int store) {

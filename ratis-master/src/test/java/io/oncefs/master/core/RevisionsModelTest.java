@@ -122,6 +122,7 @@ class RevisionsModelTest {
           .limit(Math.max(0, history.steps.size() - random.nextInt(5)))
           .forEach(restored::run);
       restored.run(each -> each.state.restore(1_000L * step));
+      restored.run(each -> each.state.apply(new Command.EndSalvage()));
       return restored;
     }
     return history;

@@ -9,6 +9,9 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.PeerStatus;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.LogEntry;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.memory.MemoryTables;
@@ -85,6 +88,19 @@ public final class FakeQuorum {
     public void restore() {
       AppliedPosition position = new AppliedPosition(term, ++index);
       tables.apply(position, () -> state.skipIdsAfterRestore(1_000));
+    }
+
+    /** Like {@link #restore}, for an operator who does not wait for the salvage. */
+    public void restoreWithoutWaiting() {
+      restore();
+      stopWaiting();
+    }
+
+    /** Ends the salvage, as an operator can. */
+    public void stopWaiting() {
+      tables.apply(
+          new AppliedPosition(term, ++index),
+          () -> state.apply(new LogEntry(new Stamp(0, 0), new Command.EndSalvage())));
     }
 
     /** Removes the leadership listeners, as a restart does. */

@@ -209,7 +209,8 @@ class RestoredTest {
     chunk = sealed.description().chunk();
     StoreId late = valid().get(2);
     cluster.servers.silence(late);
-    restore();
+    cluster.members.forEach(FakeQuorum.Member::restoreWithoutWaiting);
+    cluster.restart(cluster.leader());
     cluster.runUntil(cluster.seal(sealed, SealReason.REQUESTED, false)::isDone);
     return late;
   }

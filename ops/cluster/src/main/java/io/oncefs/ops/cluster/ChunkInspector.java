@@ -278,9 +278,19 @@ public final class ChunkInspector implements AutoCloseable {
    * fails.
    */
   public CompletableFuture<ChunkReply> verifyImage(ReplicaLocation server, ChunkId chunk) {
+    return callAboutImage(server, chunk, ChunkRequest.VerifyImage::new);
+  }
+
+  /** Like {@link #verifyImage}, but only the image's index is read. */
+  public CompletableFuture<ChunkReply> describeImage(ReplicaLocation server, ChunkId chunk) {
+    return callAboutImage(server, chunk, ChunkRequest.DescribeImage::new);
+  }
+
+  private CompletableFuture<ChunkReply> callAboutImage(
+      ReplicaLocation server, ChunkId chunk, Function<ImageLocation, ChunkRequest> request) {
     return session
         .ask(new MasterRequest.LocateImage(chunk), MasterReply.Image.class)
-        .thenCompose(image -> callUntilDone(server, new ChunkRequest.VerifyImage(image.location())))
+        .thenCompose(image -> callUntilDone(server, request.apply(image.location())))
         .exceptionally(
             failed ->
                 new Refused(

@@ -131,6 +131,7 @@ public final class LocalCluster implements AutoCloseable {
         index,
         RunningMaster.start(
             settings.master(address, data),
+            null,
             "the defaults\n",
             new AdminGuard("", caller -> false),
             BrowsePages::of,

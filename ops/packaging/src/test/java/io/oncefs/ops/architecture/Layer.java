@@ -48,6 +48,7 @@ enum Layer {
   MASTER_POLICY("master.core", "master.tables", "master.model", "protocol", "common"),
   MASTER_LOG("master.tables", "master.model", "protocol", "common"),
   MASTER_RATIS("master.log", "master.tables", "master.model", "runtime", "common"),
+  MASTER_ARCHIVE("master.log", "master.core", "master.tables", "runtime", "protocol", "common"),
   MASTER_CONTEXT(
       "master.log",
       "master.log.codec",
@@ -77,6 +78,7 @@ enum Layer {
       "protocol",
       "common"),
   MASTER_SERVICE(
+      "master.archive",
       "master.leader",
       "master.seal",
       "master.context",
@@ -110,6 +112,7 @@ enum Layer {
   OPS_TEXT("common"),
   OPS_BROWSE("*"),
   OPS_BUCKET("*"),
+  OPS_ARCHIVE("*"),
   OPS_KEYS("*"),
   OPS_CONFIG("*"),
   OPS_PKI("*"),

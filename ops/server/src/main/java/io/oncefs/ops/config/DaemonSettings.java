@@ -13,6 +13,7 @@ import io.oncefs.common.HostPort;
 import io.oncefs.common.Limits;
 import io.oncefs.common.config.Rule;
 import io.oncefs.common.config.TlsSettings;
+import io.oncefs.ops.archive.ArchiveConfig;
 import io.oncefs.ops.http.LogLevels;
 import io.oncefs.ops.keys.KeySettings;
 import java.nio.file.Path;
@@ -206,6 +207,10 @@ public final class DaemonSettings {
             Math.max(256 << 10, own.getBytes("writer-table-bytes") / count));
     return with(
         shared, "queue-bytes", Math.max(queueMin, queue / count * own.getInt("shards") / shards));
+  }
+
+  public ArchiveConfig archive() {
+    return ArchiveConfig.of(config.getConfig("oncefs.master"), clusterFile());
   }
 
   /** Returns where the keys of images are. */

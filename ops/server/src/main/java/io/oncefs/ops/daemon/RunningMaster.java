@@ -3,7 +3,11 @@ package io.oncefs.ops.daemon;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.master.MasterServer;
+import io.oncefs.master.archive.ArchiveSettings;
+import io.oncefs.master.archive.ArchiveStatus;
+import io.oncefs.master.core.salvage.SalvagedFile;
 import io.oncefs.master.core.transactions.TransactionSummary;
+import io.oncefs.master.leader.salvage.SalvageStatus;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
@@ -34,9 +38,11 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A master with its admin HTTP. */
 public final class RunningMaster implements MasterView, AutoCloseable {
@@ -73,18 +79,20 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   /**
    * Starts a master and its admin HTTP server.
    *
+   * @param archive null if the cluster has none
    * @param configuration as it is shown on {@code /config}
    * @param guard authorizes admin changes
    * @param morePages creates the pages that modules above this one add
    */
   public static RunningMaster start(
       MasterConfig config,
+      @Nullable ArchiveSettings archive,
       String configuration,
       AdminGuard guard,
       Function<MasterView, Map<String, Page>> morePages,
       FaultHandler faults)
       throws IOException {
-    MasterServer server = MasterServer.start(config, faults);
+    MasterServer server = MasterServer.start(config, archive, faults);
     try {
       return new RunningMaster(
           server, configuration, guard, morePages, new RealHost(faults).clock());
@@ -196,6 +204,26 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   @Override
   public List<MirrorStatus> mirrors() {
     return server.status().mirrors().all();
+  }
+
+  @Override
+  public ArchiveStatus archive() {
+    return server.archiveStatus();
+  }
+
+  @Override
+  public SalvageStatus salvage() {
+    return server.status().salvage();
+  }
+
+  @Override
+  public SalvagedFile.Page salvagedFiles(long after) {
+    return server.salvagedFiles(after);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> endSalvage() {
+    return server.endSalvage();
   }
 
   @Override

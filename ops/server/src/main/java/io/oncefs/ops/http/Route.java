@@ -91,6 +91,15 @@ public enum Route {
       Kind.MASTER_PAGE,
       "/v1/cluster/health",
       "The cluster's problems, each with a fix. The status is 503 if the cluster is `UNHEALTHY`."),
+  RECOVERY(
+      Kind.MASTER_PAGE,
+      "/v1/recovery",
+      "The archive's state, and the salvage after a restore with its files. Ask the leader. If"
+          + " `next` is not 0, pass it as `?after=` for more files."),
+  END_SALVAGE(
+      Kind.MASTER_ACTION,
+      "/v1/recovery/stop-waiting",
+      "Lets the restored files grow although the salvage is incomplete. Ask the leader."),
   SNAPSHOT(
       Kind.MASTER_ACTION,
       "/v1/raft/snapshot",

@@ -62,7 +62,7 @@ public final class KeyFile implements KeyProvider {
   /**
    * @param file empty if none is configured
    */
-  KeyFile(String file, Entropy entropy) {
+  public KeyFile(String file, Entropy entropy) {
     this.file = file;
     this.entropy = entropy;
   }

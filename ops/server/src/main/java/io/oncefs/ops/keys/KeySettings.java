@@ -37,7 +37,8 @@ public record KeySettings(
         chunkserver.getString("vault.ca-file"));
   }
 
-  private static String orBeside(String configured, Optional<Path> configFile, String name) {
+  /** Returns a configured path, or else that of a file beside the configuration file. */
+  public static String orBeside(String configured, Optional<Path> configFile, String name) {
     return configured.isEmpty()
         ? configFile.map(each -> each.resolveSibling(name).toString()).orElse("")
         : configured;

@@ -18,9 +18,11 @@ import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.TransactionBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -31,6 +33,12 @@ public final class ReplicaOracle {
   private final Map<ChunkId, ChunkHistory> chunks = new TreeMap<>();
   private final Map<AppendKey, List<Location>> locations = new HashMap<>();
   private final Map<AppendKey, Long> acknowledged = new HashMap<>();
+
+  /**
+   * The chunks that some store has sealed. Only a restore depends on it, so it is not in {@link
+   * #stateKey}.
+   */
+  private final Set<ChunkId> applied = new HashSet<>();
 
   /** Records a unit that is durable on this store. */
   public void committed(StoreId store, WriteUnit unit) {
@@ -91,6 +99,9 @@ public final class ReplicaOracle {
 
   private void sealed(StoreId store, Change.Seal seal) {
     decided(seal.chunk(), seal.at());
+    if (seal.at().lsn() > 0) {
+      applied.add(seal.chunk());
+    }
     history(seal.chunk()).durableLsn.put(store, seal.at().lsn());
   }
 
@@ -125,6 +136,27 @@ public final class ReplicaOracle {
           each,
           durable);
     }
+  }
+
+  /**
+   * Notes that a restore has lost the logged seals of these chunks. One still holds if a replica or
+   * a successor has stored it.
+   */
+  public void forgetUnappliedSeals(List<ChunkId> sealed) {
+    Set<ChunkId> stored = new HashSet<>(applied);
+    for (ChunkHistory each : chunks.values()) {
+      ChunkDescription.Predecessor predecessor =
+          each.first == null ? null : each.first.chunk().predecessor();
+      if (predecessor != null) {
+        stored.add(predecessor.chunk());
+      }
+    }
+    sealed.stream().filter(each -> !stored.contains(each)).forEach(this::forgetSeal);
+  }
+
+  /** Allows another seal of a chunk. */
+  public void forgetSeal(ChunkId chunk) {
+    history(chunk).sealedAt = null;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimArchive;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
@@ -82,6 +83,7 @@ public final class Simulation implements ActorWorkload.Run {
     this.cluster =
         new SimCluster(seed, SimulationPlan.MASTERS, scenario.servers(), scenario.faults(), faults);
     cluster.racks = scenario.racks();
+    cluster.archive = scenario.has(Feature.ARCHIVE) ? new SimArchive(cluster) : null;
     this.nemesis = new Nemesis(cluster, scenario.faults(), scenario.faultGapNanos());
     this.applications = new Applications(scenario, plan.operations(), cluster, this);
   }

@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway;
 import static io.oncefs.ops.gateway.SdkClients.errorOf;
 import static io.oncefs.ops.gateway.StreamClient.header;
 import static io.oncefs.ops.gateway.StreamClient.offsetOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.client.OnceFs;
@@ -57,12 +58,12 @@ class RestoredOffsetsTest {
         DurableFiles.copyTree(data, backup);
         cluster.startMaster(0);
 
-        String lost = offsetOf(streams.send("POST", "/logs/a", "lost", TEXT));
+        // The salvage would bring an append back, but does not repeat a concatenation.
+        fs.append("/part", "lost".getBytes(UTF_8));
+        fs.concat("/logs/a", List.of("/part"));
+        String lost = offsetOf(streams.get("/logs/a"));
         String lostPiece = header(streams.get("/logs/a"), "ETag");
         String lostEtag = etagOf(s3, "a");
-        // This seals the tail. An open one would accept appends until the restored master finds it.
-        fs.clone("/logs/a", "/sealed");
-
         cluster.killMaster(0);
         DurableFiles.deleteTree(data);
         new MetadataRestore(

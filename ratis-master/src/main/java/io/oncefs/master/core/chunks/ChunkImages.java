@@ -263,9 +263,10 @@ public final class ChunkImages {
     if (index.hasTiers()) {
       abandonUpload(chunk);
       discard(chunk, setImage(chunk, null));
-      if (chunkIndex.isSpared(chunk) && counters.supports(FeatureLevel.V6)) {
-        freed.put(chunk, Present.HERE);
-      }
+    }
+    if (chunkIndex.isSpared(chunk)
+        && counters.supports(index.hasTiers() ? FeatureLevel.V6 : FeatureLevel.V9)) {
+      freed.put(chunk, Present.HERE);
     }
   }
 

@@ -20,7 +20,9 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.tiers.TierIndex;
+import io.oncefs.master.core.tiers.TierTables;
 import io.oncefs.master.model.Replica;
+import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.ChunkRow.Decision;
 import io.oncefs.master.model.row.ChunkSpan;
@@ -38,6 +40,7 @@ import io.oncefs.protocol.FragmentLocation;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply.CopyOrder;
 import io.oncefs.protocol.MasterReply.DropOrder;
+import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterReply.SealOrder;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.cluster.FeatureLevel;
@@ -48,7 +51,7 @@ import io.oncefs.protocol.tier.ImageId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -293,14 +296,14 @@ public final class ChunkIndex {
    * @param scannedMax the most rows to scan
    * @param max the most orders to return
    * @param mayDelete whether a chunk, which is null if it no longer exists, can lose this replica
-   *     now
+   *     now, by the order with this number
    */
   public Drops drops(
       StoreId store,
       ChunkId from,
       int scannedMax,
       int max,
-      Predicate<@Nullable ChunkRow> mayDelete) {
+      BiPredicate<@Nullable ChunkRow, Long> mayDelete) {
     List<DropOrder> orders = new ArrayList<>();
     int scanned = 0;
     try (Cursor<ReplicaKey, Long> cursor = ofStore(ChunkTables.GARBAGE, store, from.value())) {
@@ -310,7 +313,7 @@ public final class ChunkIndex {
           return new Drops(orders, chunk);
         }
         scanned++;
-        if (mayDelete.test(row(chunk))) {
+        if (mayDelete.test(row(chunk), cursor.value())) {
           orders.add(new DropOrder(cursor.value(), chunk));
         }
       }
@@ -397,6 +400,42 @@ public final class ChunkIndex {
     return chunk.value() < Counters.read(source, Counter.LOST_DISCARDED_TO);
   }
 
+  /** Whether this may be a chunk that only the lost masters knew of, and that can be salvaged. */
+  public boolean isLost(ChunkId chunk) {
+    return isSpared(chunk)
+        && !isDiscarded(chunk)
+        && Counters.level(source).includes(FeatureLevel.V9)
+        && row(chunk) == null
+        && !wasFreed(chunk);
+  }
+
+  /** Whether these masters are known to have freed a chunk with a spared id. */
+  boolean wasFreed(ChunkId chunk) {
+    return Counters.level(source).includes(FeatureLevel.V9)
+        && source.rows(TierTables.FREED).get(chunk) != null;
+  }
+
+  /**
+   * Whether the files from before a restore wait for the chunks that only the lost masters knew of.
+   */
+  public boolean isSalvaging() {
+    return Counters.read(source, Counter.SALVAGING) > 0;
+  }
+
+  /**
+   * Returns the refusal for a file that may not grow or be cut yet, because its chain of chunks
+   * would fork; otherwise null.
+   */
+  public @Nullable Refused refusalDuringSalvage(FileId file) {
+    return isSalvaging() && file.value() < Counters.read(source, Counter.SPARED_TO)
+        ? new Refused(
+            Code.UNAVAILABLE,
+            "the masters were restored, and are still looking for the last chunks of "
+                + file
+                + "; an administrator can follow that with `oncefs metadata report`")
+        : null;
+  }
+
   /**
    * Whether the lost masters may have sealed this replica at a later position. That is possible if
    * the current seal excludes the replica, and the replica has not confirmed it.
@@ -443,6 +482,14 @@ public final class ChunkIndex {
 
   /** Returns the id below which every chunk is sealed, and no chunk will be opened. */
   public ChunkId floor() {
+    if (isSalvaging()) {
+      return new ChunkId(
+          Math.min(Counters.read(source, Counter.SPARED_FROM), firstUnsealed().value()));
+    }
+    return firstUnsealed();
+  }
+
+  private ChunkId firstUnsealed() {
     for (ChunkId oldest : Scans.keys(source.rows(ChunkTables.OPEN).scan(null, null), 1)) {
       return oldest;
     }

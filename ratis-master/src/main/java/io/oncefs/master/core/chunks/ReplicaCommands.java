@@ -221,7 +221,9 @@ public final class ReplicaCommands {
       boolean neverAllocated = each.value() >= counters.get(Counter.NEXT_CHUNK);
       // The lost masters may have made this replica, and it may now be the only one.
       boolean spared =
-          row == null ? index.isSpared(each) && !index.isDiscarded(each) : index.isRestored(each);
+          row == null
+              ? index.isSpared(each) && !index.isDiscarded(each) && !index.wasFreed(each)
+              : index.isRestored(each);
       if (!neverAllocated
           && !spared
           && !index.isPlanned(each)

@@ -29,6 +29,7 @@ import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileStatus.Access;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,12 @@ public final class Seals {
   private final ChunkIndex index;
   private final Registry registry;
   private final Counters counters;
+  private final CutBytes cutBytes;
+
+  /** Keeps the bytes that a seal is about to cut from a restored file. */
+  public interface CutBytes {
+    void keep(FileRow file, long offset, long nowMillis);
+  }
 
   public Seals(
       TableSource tables,
@@ -56,7 +63,9 @@ public final class Seals {
       Namespace namespace,
       Tails tails,
       Extents extents,
-      ReplicaCommands replicaCommands) {
+      ReplicaCommands replicaCommands,
+      CutBytes cutBytes) {
+    this.cutBytes = cutBytes;
     this.chunks = chunks;
     this.extentRows = tables.table(ChunkTables.EXTENTS);
     this.removed = tables.table(ChunkTables.REMOVED);
@@ -93,9 +102,10 @@ public final class Seals {
       }
       planned = planned(row, command);
       FileId copy = extents.awaitingCopy(row.id());
+      long lostOffset = lostOffset(row, command);
       row = decide(row, command, nowMillis);
-      rollBack(row.file(), command.uncommitted().lostOffset());
-      rollBack(copy, command.uncommitted().lostOffset());
+      rollBack(row.file(), lostOffset, nowMillis);
+      rollBack(copy, lostOffset, nowMillis);
     }
     return new Result.Decided(index.info(row), first, nextTail(row, command.nextTail(), planned));
   }
@@ -144,24 +154,54 @@ public final class Seals {
         : null;
   }
 
-  /** An undecided batch is kept exactly if its commit is in the log. */
+  /**
+   * An undecided batch is kept exactly if its commit is in the log, or may have been in that of
+   * lost masters.
+   */
   private Position end(Command.Seal command) {
     Position before = command.uncommitted().beforeUndecided();
     boolean committed = index.decidedLsn(command.chunk()) >= command.at().lsn();
-    return before == null || committed || !counters.supports(FeatureLevel.V4)
+    return before == null
+            || committed
+            || !counters.supports(FeatureLevel.V4)
+            || keepsLostRounds(command.chunk())
         ? command.at()
         : before;
+  }
+
+  private boolean keepsLostRounds(ChunkId chunk) {
+    return index.isRestored(chunk) && counters.supports(FeatureLevel.V9);
+  }
+
+  /**
+   * Returns the file offset of the first round that the log lacks and the seal keeps, or -1. A file
+   * in {@code /lost+found} is finished, and keeps all its bytes.
+   */
+  private long lostOffset(ChunkRow row, Command.Seal command) {
+    long first = command.uncommitted().lostOffset();
+    Position before = command.uncommitted().beforeUndecided();
+    if (!keepsLostRounds(row.id())) {
+      return first;
+    } else if (namespace.tree().existing(row.file()).edits().access() == Access.FINISHED) {
+      return -1;
+    }
+    return first < 0 && before != null && index.decidedLsn(row.id()) < command.at().lsn()
+        ? row.start() + before.length()
+        : first;
   }
 
   /**
    * Truncates the file at a round that the restored log lacks. Its transactions count as not
    * committed, so their producers will append the same bytes again.
    */
-  private void rollBack(@Nullable FileId id, long lostOffset) {
+  private void rollBack(@Nullable FileId id, long lostOffset, long nowMillis) {
     FileRow file = id == null || lostOffset < 0 ? null : namespace.tree().row(id);
     if (file != null
         && lostOffset >= file.edits().firstOffset()
         && lostOffset < file.sealedLength()) {
+      if (!file.isInSnapshot() && counters.supports(FeatureLevel.V9)) {
+        cutBytes.keep(file, lostOffset, nowMillis);
+      }
       extents.truncate(file, lostOffset);
     }
   }

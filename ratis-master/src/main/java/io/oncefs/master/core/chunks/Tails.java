@@ -106,6 +106,11 @@ public final class Tails {
 
   /** Returns the reason why the file may not grow by another chunk; null if it may. */
   private @Nullable Refused refusal(FileRow file, int recordBytes) {
+    Refused salvaging =
+        file.edits().access() == Access.WRITABLE ? index.refusalDuringSalvage(file.id()) : null;
+    if (salvaging != null) {
+      return salvaging;
+    }
     if (file.parent() == null) {
       return stagingRefusal(file);
     }
@@ -188,12 +193,17 @@ public final class Tails {
   }
 
   private Result.Tail open(FileRow file, ChunkId id, List<Replica> replicas, int recordBytes) {
+    return link(file, id, replicas, capacities.next(file, recordBytes));
+  }
+
+  /** Makes a chunk the open tail of a file that has none, without any check. */
+  public Result.Tail link(FileRow file, ChunkId id, List<Replica> replicas, long capacity) {
     ChunkRow row =
         new ChunkRow(
             id,
             file.id(),
             file.sealedLength(),
-            capacities.next(file, recordBytes),
+            capacity,
             replicas,
             file.lastChunk(),
             null,

@@ -178,10 +178,15 @@ public final class Namespace {
 
   /** Removes a staged file permanently. Chunks that no other file refers to are freed. */
   public void unstage(FileId id, long nowMillis) {
+    detach(takeStaged(id), nowMillis);
+  }
+
+  /** Ends the staging of a file, which the caller must then link or detach. */
+  public FileRow takeStaged(FileId id) {
     FileRow row = tree.existing(id);
     counters.add(Counter.STAGED_BYTES, -row.chargedBytes());
     set(NamespaceTables.STAGED, id, null);
-    detach(row, nowMillis);
+    return row;
   }
 
   /**
@@ -333,6 +338,7 @@ public final class Namespace {
               NamespaceTables.POLICIES,
               NamespaceTables.POLICIES_SINCE_RESTORE,
               NamespaceTables.SNAPSHOT_POLICIES,
+              NamespaceTables.SALVAGED,
               NamespaceTables.REVISIONS,
               NamespaceTables.QUOTAS,
               NamespaceTables.USAGE,

@@ -9,6 +9,7 @@ import io.oncefs.master.log.codec.SecurityRowCodecs;
 import io.oncefs.master.log.codec.TierCodecs;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.RetentionRow;
+import io.oncefs.master.model.row.SalvageRow;
 import io.oncefs.master.model.row.SnapshotRow;
 import io.oncefs.master.model.row.TrashRow;
 import io.oncefs.master.model.row.UsageRow;
@@ -100,6 +101,10 @@ public final class NamespaceTables {
    */
   public static final TableSpec<FileId, Policy> SNAPSHOT_POLICIES =
       new TableSpec<>("snapshot-policies", Keys.FILE, TierCodecs.POLICY);
+
+  /** The files that got bytes from lost masters' chunks, since feature level 9. */
+  public static final TableSpec<FileId, SalvageRow> SALVAGED =
+      new TableSpec<>("salvaged", Keys.FILE, FileRowCodecs.SALVAGE);
 
   /** The quotas of directories. Each of them has a complete row in {@link #USAGE}. */
   public static final TableSpec<FileId, Quota> QUOTAS =

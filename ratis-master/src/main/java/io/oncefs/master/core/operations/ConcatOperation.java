@@ -67,8 +67,7 @@ final class ConcatOperation implements PathOperation<Concat> {
     if (sources.stream().mapToLong(FileRow::chunks).sum() > Limits.EXTENTS_PER_CHANGE_MAX) {
       return OperationContext.tooManyExtents("concatenate fewer files at once");
     }
-    Result blocked =
-        OperationContext.sealFirst(Stream.concat(Stream.of(target), sources.stream()).toList());
+    Result blocked = context.awaitEnds(Stream.concat(Stream.of(target), sources.stream()).toList());
     if (blocked != null) {
       return blocked;
     }

@@ -2,6 +2,7 @@ package io.oncefs.master.core.operations;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkRows;
 import io.oncefs.master.core.chunks.Extents;
 import io.oncefs.master.core.chunks.ReplicaCommands;
@@ -73,6 +74,18 @@ public record OperationContext(
     List<ChunkId> open =
         files.stream().map(FileRow::tail).filter(Objects::nonNull).limit(SEALS_MAX).toList();
     return open.isEmpty() ? null : new Result.Blocked(open);
+  }
+
+  /** Like {@link #sealFirst}, for a change that depends on where the files end. */
+  @Nullable Result awaitEnds(List<FileRow> files) {
+    ChunkIndex index = new ChunkIndex(namespace.tables()::table);
+    for (FileRow each : files) {
+      Refused salvaging = index.refusalDuringSalvage(each.id());
+      if (salvaging != null) {
+        return salvaging;
+      }
+    }
+    return sealFirst(files);
   }
 
   /** Returns the refusal if the walk does not lead to a file, or null if it does. */

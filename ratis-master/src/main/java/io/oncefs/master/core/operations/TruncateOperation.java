@@ -40,7 +40,7 @@ final class TruncateOperation implements PathOperation<Truncate> {
               + " bytes: it is trimmed to offset "
               + file.edits().firstOffset());
     }
-    Result blocked = OperationContext.sealFirst(List.of(file));
+    Result blocked = context.awaitEnds(List.of(file));
     if (blocked != null) {
       return blocked;
     }

@@ -79,6 +79,13 @@ public final class Counters {
      * numbers.
      */
     UNENCRYPTED_ACCEPTED_TO("unencrypted-accepted-to", 0),
+    /**
+     * 1 from a metadata restore at feature level 9 until the chunks of the lost masters are
+     * salvaged. Meanwhile no earlier file may grow.
+     */
+    SALVAGING("salvaging", 0),
+    /** The id of the directory {@code /lost+found}; 0 if none was ever made. */
+    LOST_AND_FOUND("lost-and-found", 0),
     /** The number of tiers. While it is 0, the tables of images are empty. */
     TIERS("tiers", 0),
     /** The number of change feeds that are not retired. */

@@ -130,7 +130,9 @@ public final class TierIndex {
     KEEP,
     DELETE,
     /** It is from before a metadata restore, and may be the only copy of its chunk. */
-    ADOPT
+    ADOPT,
+    /** It is from before a metadata restore, and its chunk is unknown. */
+    SALVAGE
   }
 
   /**
@@ -151,7 +153,7 @@ public final class TierIndex {
               && number >= Counters.read(source, Counter.LOST_DISCARDED_TO)
               && number < Counters.read(source, Counter.SPARED_TO)
               && source.rows(TierTables.FREED).get(id.chunk()) == null;
-      return ofLostMasters && isRestored(id.attempt()) ? Fate.KEEP : Fate.DELETE;
+      return ofLostMasters && isRestored(id.attempt()) ? Fate.SALVAGE : Fate.DELETE;
     }
     ImageRow image = image(id.chunk());
     ImageRow upload = upload(id.chunk());

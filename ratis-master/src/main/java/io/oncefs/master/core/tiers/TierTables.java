@@ -44,7 +44,7 @@ public final class TierTables {
 
   /**
    * Freed chunks whose ids are in the range that lost masters may have used. Without this row, the
-   * objects of such a chunk would be kept as those of an unknown one.
+   * objects and replicas of such a chunk would be salvaged as those of an unknown one.
    */
   public static final TableSpec<ChunkId, Present> FREED =
       new TableSpec<>("freed-spared-chunks", Keys.CHUNK, Keys.PRESENT);

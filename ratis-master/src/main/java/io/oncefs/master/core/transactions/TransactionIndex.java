@@ -84,7 +84,7 @@ public final class TransactionIndex {
   }
 
   /** Returns the last committed sequence of a name, or 0 if there is none. */
-  long lastSequence(String name) {
+  public long lastSequence(String name) {
     TransactionRow last = lastCommit(name);
     return last == null ? 0 : last.status().sequence();
   }

@@ -3,6 +3,7 @@ package io.oncefs.master.core.transactions;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.Extents;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.FileTree;
@@ -97,6 +98,10 @@ final class TransactionParts {
     List<ChunkId> open = new ArrayList<>();
     for (Part each : parts) {
       Refused refusal = unlessWritable(tree, each.target());
+      refusal =
+          refusal != null
+              ? refusal
+              : new ChunkIndex(namespace.tables()::table).refusalDuringSalvage(each.target());
       if (refusal != null) {
         return refusal;
       }

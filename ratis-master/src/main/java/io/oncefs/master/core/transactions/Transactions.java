@@ -15,6 +15,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.core.salvage.LostAndFound;
 import io.oncefs.master.model.FileOptionRules;
 import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.master.model.Result;
@@ -86,6 +87,7 @@ public final class Transactions {
   private final TransactionTables tables;
   private final TransactionIndex index;
   private final TransactionParts parts;
+  private final LostAndFound lostAndFound;
   private final Table<ChunkId, Long> decidedLsns;
   private final Consumer<LoggedDecision> onDecision;
 
@@ -101,6 +103,8 @@ public final class Transactions {
     this.parts = new TransactionParts(namespace, context.extents(), context.snapshots());
     this.decidedLsns = tables.table(ChunkTables.DECIDED_LSN);
     this.onDecision = onDecision;
+    this.lostAndFound =
+        new LostAndFound(counters, namespace, context.extents(), context.snapshots());
   }
 
   /** Returns the reason why a step must not be logged; null if it may be. */
@@ -432,7 +436,12 @@ public final class Transactions {
   }
 
   private TransactionRow decide(TransactionRow row, State outcome, List<Part> ended, Stamp now) {
-    ended.forEach(each -> namespace.unstage(each.staged(), now.wallMillis()));
+    for (Part each : ended) {
+      if (outcome == State.COMMITTED
+          || !lostAndFound.keepStaged(each.staged(), each.target(), now.wallMillis())) {
+        namespace.unstage(each.staged(), now.wallMillis());
+      }
+    }
     return storeDecision(row, outcome, ended, now);
   }
 
@@ -568,6 +577,18 @@ public final class Transactions {
       }
     }
     return null;
+  }
+
+  /**
+   * Aborts the open transactions from before a restore. The lost masters may have decided them, so
+   * no client may be left to do it.
+   */
+  public void abortRestored(Stamp now) {
+    for (TransactionRow each : index.allUndecided()) {
+      if (each.state() == State.OPEN && each.id() < counters.get(Counter.SPARED_TO)) {
+        abort(each, State.ABORTED, now);
+      }
+    }
   }
 
   /** Aborts the transactions whose deadline has passed, and forgets old decisions. */

@@ -108,7 +108,10 @@ public final class GarbageCollector {
     ChunkIndex index = new ChunkIndex(rows);
     for (StoreId store : new Registry(rows).forgotten()) {
       List<SettledOrder> drops =
-          index.drops(store, new ChunkId(1), DROP_ROWS, DROP_ROWS, row -> true).orders().stream()
+          index
+              .drops(store, new ChunkId(1), DROP_ROWS, DROP_ROWS, (row, order) -> true)
+              .orders()
+              .stream()
               .map(each -> new SettledOrder(each.number(), each.chunk(), DROPPED, Position.ZERO))
               .toList();
       if (!drops.isEmpty()) {

@@ -85,6 +85,7 @@ public final class ChunkReportReconciler {
   private final long periodNanos;
   private final BiConsumer<StoreId, ChunkId> reportSuspect;
   private final RestoredFragments restoredFragments;
+  private final RestoredReplicas salvage;
   private final Map<StoreId, Listing> listings = new HashMap<>();
 
   private final LostTailFencer lostTails;
@@ -95,7 +96,12 @@ public final class ChunkReportReconciler {
   /** Receives the complete fragments that only the masters before a restore knew of. */
   public interface RestoredFragments {
     /** Returns false if the fragment must be listed again later. */
-    boolean add(Fragment fragment, StoredFragment stored, ChunkRow chunk);
+    boolean add(Fragment fragment, StoredFragment stored, @Nullable ChunkRow chunk);
+  }
+
+  /** Receives the listed replicas from before a restore that the tables do not list as valid. */
+  public interface RestoredReplicas {
+    void add(ChunkIndex index, Replica location, ReplicaSummary summary);
   }
 
   public ChunkReportReconciler(
@@ -107,7 +113,9 @@ public final class ChunkReportReconciler {
       Clock clock,
       long periodMillis,
       BiConsumer<StoreId, ChunkId> reportSuspect,
-      RestoredFragments restoredFragments) {
+      RestoredFragments restoredFragments,
+      RestoredReplicas salvage) {
+    this.salvage = salvage;
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
@@ -237,6 +245,16 @@ public final class ChunkReportReconciler {
         server -> listened && isListed(server),
         store -> liveness.isExpired(store, now),
         liveness.unregistered(now));
+  }
+
+  /** Returns the chunkservers that have yet to list their replicas, as {@link #search} does. */
+  public SearchResult unlisted() {
+    return search(new ChunkId(Long.MAX_VALUE));
+  }
+
+  /** Has every chunkserver listed again, and counts none as listed until then. */
+  public void forgetListings() {
+    listings.clear();
   }
 
   private boolean isListed(ServerRow server) {
@@ -398,13 +416,16 @@ public final class ChunkReportReconciler {
     List<CopyPlan> adoptable = new ArrayList<>();
     for (ReplicaSummary each : all) {
       restoredReplicas.record(index, new Replica(store, listing.generation), each);
+      if (each.described() && each.fragment() == null && index.isRestored(each.chunk())) {
+        salvage.add(index, new Replica(store, listing.generation), each);
+      }
       if (each.chunk().value() < until && each.described() && isOrphan(rows, index, store, each)) {
         Fragment fragment = index.row(each.chunk()) == null ? each.fragment() : null;
         ChunkRow coded = fragment == null ? null : index.row(fragment.image().chunk());
         if (fragment != null
-            && coded != null
+            && (coded != null || index.isLost(fragment.image().chunk()))
             && index.isSpared(each.chunk())
-            && !new TierIndex(rows).hasImageSinceRestore(coded.id())
+            && !new TierIndex(rows).hasImageSinceRestore(fragment.image().chunk())
             && each.state() == ReplicaState.SEALED) {
           StoredFragment stored =
               new StoredFragment(each.prepared(), new Replica(store, listing.generation));

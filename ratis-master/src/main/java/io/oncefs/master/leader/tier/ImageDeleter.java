@@ -10,6 +10,7 @@ import io.oncefs.protocol.ChunkRequest.DeleteImages;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,12 +19,18 @@ import java.util.concurrent.TimeUnit;
  */
 final class ImageDeleter {
   private static final int BATCH = 100;
+  private static final int KNOWN_MAX = 20_000;
   private static final ImageId FIRST = new ImageId(new ChunkId(1), 0);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final TierContext context;
   private final Tier tier;
   private ImageId next = FIRST;
+
+  /** The garbage that existed when the log ended at {@link #knownAt}. */
+  private Set<ImageId> known = Set.of();
+
+  private long knownAt = -1;
   private boolean busy;
   private long dueNanos;
   private boolean refusedInPass;
@@ -44,10 +51,18 @@ final class ImageDeleter {
     if (busy || context.nanos() - dueNanos < 0 || !context.mayChangeBuckets()) {
       return;
     }
-    List<ImageId> garbage =
-        context.read(rows -> new TierIndex(rows).garbage(tier.name(), next, BATCH));
-    if (garbage.isEmpty()) {
+    List<ImageId> first = garbage(BATCH);
+    if (first.isEmpty()) {
+      known = Set.of();
       endPass();
+      return;
+    }
+    if (context.deletions().allowsAt(knownAt) && first.stream().noneMatch(known::contains)) {
+      known = Set.copyOf(garbage(KNOWN_MAX));
+      knownAt = context.deletions().appliedIndex();
+    }
+    List<ImageId> garbage = first.stream().filter(known::contains).toList();
+    if (garbage.isEmpty() || !context.deletions().allowsAt(knownAt)) {
       return;
     }
     List<ServerRow> live = context.liveServers();
@@ -57,6 +72,10 @@ final class ImageDeleter {
       context.run(
           live.get(0), new DeleteImages(tier, garbage, true), reply -> onReply(garbage, reply));
     }
+  }
+
+  private List<ImageId> garbage(int max) {
+    return context.read(rows -> new TierIndex(rows).garbage(tier.name(), next, max));
   }
 
   private void endPass() {

@@ -3,6 +3,7 @@ package io.oncefs.master.leader.tier;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.command.ImageStep;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recovers the objects in one tier that the masters had uploaded between a backup and its restore.
  * If the restored tables show a chunk as open, a sealed replica is made from its object, from which
- * the seal learns where it ends.
+ * the seal learns where it ends. So it is if they lack the chunk, which is then salvaged.
  */
 final class RestoredImages {
   /** Further objects are found again by the next sweep. */
@@ -73,9 +74,9 @@ final class RestoredImages {
     this.dueNanos = context.nanos();
   }
 
-  /** Queues a listed object of this chunk. */
-  void add(StoredImage object, ChunkRow chunk) {
-    if (chunk.isOpen()) {
+  /** Queues a listed object of this chunk, which is null if only the lost masters knew of it. */
+  void add(StoredImage object, @Nullable ChunkRow chunk) {
+    if (chunk == null || chunk.isOpen()) {
       toRecall.add(object);
       listedInSweep.add(object);
     } else if (toAdopt.size() < QUEUED_MAX) {
@@ -98,6 +99,18 @@ final class RestoredImages {
    */
   boolean mayHold(ChunkId chunk) {
     return !swept || toRecall.stream().anyMatch(each -> each.id().chunk().equals(chunk));
+  }
+
+  /** Whether the bucket may have the only copy of a chunk that only the lost masters knew of. */
+  boolean mayHoldLost() {
+    return !swept
+        || toRecall.stream()
+            .map(each -> each.id().chunk())
+            .anyMatch(each -> context.isLost(each) && !hasReplica(each));
+  }
+
+  private boolean hasReplica(ChunkId lost) {
+    return recalled.containsKey(lost) || context.lostChunks().hasSealedReplica(lost);
   }
 
   /** Returns the replica that was made from the image of a restored open chunk, or null. */
@@ -133,7 +146,13 @@ final class RestoredImages {
           }
         };
     busy = true;
-    if (chunk == null || chunk.isRemoved() || chunk.isOpen() != recalling) {
+    if (chunk == null && context.isLost(object.id().chunk())) {
+      if (recalling && context.lostChunks().hasListedServers()) {
+        recallLost(live.get(0), object, end);
+      } else {
+        end.accept(false);
+      }
+    } else if (chunk == null || chunk.isRemoved() || chunk.isOpen() != recalling) {
       // A recalled object is adopted once its chunk is sealed.
       end.accept(chunk == null || !chunk.isOpen());
     } else if (recalling) {
@@ -219,6 +238,46 @@ final class RestoredImages {
             toAdopt.add(object);
           }
           end.accept(reply instanceof ChunkReply.Done);
+        });
+  }
+
+  /** The object is adopted once its chunk has been salvaged and sealed. */
+  private void recallLost(ServerRow server, StoredImage object, Consumer<Boolean> end) {
+    ChunkId chunk = object.id().chunk();
+    if (hasReplica(chunk)) {
+      toAdopt.add(object);
+      end.accept(true);
+      return;
+    }
+    ImageLocation image = locate(tier, object, Position.ZERO);
+    context.call(
+        server,
+        new ChunkRequest.DescribeImage(image),
+        reply -> {
+          if (!(reply instanceof ChunkReply.Encoding found)) {
+            context
+                .health(tier.name())
+                .record(new RecallImage(image), server, reply, context.nanos());
+            end.accept(false);
+            return;
+          }
+          boolean trusted =
+              found.encoding().key() != null
+                  || object.id().attempt()
+                      < context.read(
+                          rows -> Counters.read(rows, Counters.Counter.UNENCRYPTED_ACCEPTED_TO));
+          recall(
+              server,
+              object,
+              image.withEncoding(found.encoding()),
+              done -> {
+                if (done) {
+                  context
+                      .lostChunks()
+                      .onRecalled(chunk, new Replica(server.store(), server.generation()), trusted);
+                }
+                end.accept(done);
+              });
         });
   }
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Recovers the stripes that the masters had written between a backup and its restore, from the
  * fragments that the chunkservers list. A stripe becomes its chunk's image unless the chunk has an
  * intact one. If the restored tables show the chunk as open, a sealed replica is made first, from
- * which the seal learns where it ends.
+ * which the seal learns where it ends. So it is if they lack the chunk, which is then salvaged.
  */
 final class RestoredStripes {
   /** Further stripes are found by the next listing. */
@@ -63,6 +64,9 @@ final class RestoredStripes {
 
     private long dueNanos;
 
+    /** Whether its chunk has another image, which has been read back since the restore. */
+    private boolean spare;
+
     Found(Fragment sample, long nowNanos) {
       this.sample = sample;
       this.dueNanos = nowNanos;
@@ -85,10 +89,10 @@ final class RestoredStripes {
    * Records a complete fragment that has no row, and returns false if there is no room for it.
    * There always is for that of an open chunk, which would otherwise be sealed without its bytes.
    */
-  boolean add(Fragment fragment, StoredFragment stored, ChunkRow chunk) {
+  boolean add(Fragment fragment, StoredFragment stored, @Nullable ChunkRow chunk) {
     Found stripe = byChunk.getOrDefault(fragment.image().chunk(), Map.of()).get(fragment.image());
     if (stripe == null) {
-      if (toVisit.size() >= STRIPES_MAX && !chunk.isOpen()) {
+      if (toVisit.size() >= STRIPES_MAX && chunk != null && !chunk.isOpen()) {
         return false;
       }
       stripe = new Found(fragment, context.nanos());
@@ -106,12 +110,30 @@ final class RestoredStripes {
     return toVisit.isEmpty();
   }
 
+  /** Whether a stripe may still be needed. One that the lost masters had only begun never is. */
+  boolean mayAdopt() {
+    return !isEmpty()
+        && (toVisit.stream()
+                .anyMatch(each -> each.hasEnough() && each.sample.framed() && !each.spare)
+            || !context.lostChunks().hasListedAllServers());
+  }
+
   /**
    * Whether a restored open chunk has a stripe. One that has failed a check counts too, because it
    * may be the only copy.
    */
   boolean mayHold(ChunkId chunk) {
     return byChunk.getOrDefault(chunk, Map.of()).values().stream().anyMatch(Found::hasEnough);
+  }
+
+  /** Whether a stripe may be the only copy of a chunk that only the lost masters knew of. */
+  boolean mayHoldLost() {
+    return byChunk.keySet().stream()
+        .anyMatch(each -> mayHold(each) && context.isLost(each) && !hasReplica(each));
+  }
+
+  private boolean hasReplica(ChunkId lost) {
+    return recalled.containsKey(lost) || context.lostChunks().hasSealedReplica(lost);
   }
 
   /** Returns the replica that was made from the stripe of a restored open chunk, or null. */
@@ -141,7 +163,10 @@ final class RestoredStripes {
   /** Starts the next step, and returns false if the stripe is adopted or will never be needed. */
   private boolean visit(Found stripe) {
     ChunkRow chunk = context.read(rows -> new ChunkIndex(rows).row(stripe.chunk()));
-    if (chunk == null || context.read(rows -> isSettled(rows, stripe, chunk))) {
+    if (chunk == null && context.isLost(stripe.chunk())) {
+      recallLost(stripe);
+      return true;
+    } else if (chunk == null || context.read(rows -> isSettled(rows, stripe, chunk))) {
       return false;
     }
     stripe.dueNanos = context.nanos() + RETRY_NANOS;
@@ -153,6 +178,10 @@ final class RestoredStripes {
                     Counters.level(rows)
                             .includes(stripe.sample.framed() ? FeatureLevel.V9 : FeatureLevel.V6)
                         && !new TierIndex(rows).hasIntactImage(chunk.id()));
+    stripe.spare &= !wanted;
+    if (!wanted && !stripe.spare && stripe.hasEnough() && stripe.sample.framed()) {
+      verifyOther(stripe, chunk);
+    }
     List<ServerRow> live = wanted && stripe.hasEnough() ? context.liveServers() : List.of();
     if (live.isEmpty()) {
       return true;
@@ -161,15 +190,7 @@ final class RestoredStripes {
     ServerRow server = live.get(0);
     ImageLocation image = context.read(rows -> locate(new Registry(rows), stripe));
     if (chunk.isOpen()) {
-      context.call(
-          server,
-          new ChunkRequest.RecallImage(image),
-          reply -> {
-            if (reply instanceof ChunkReply.Done) {
-              recalled.put(chunk.id(), new Replica(server.store(), server.generation()));
-            }
-            busy.remove(chunk.id());
-          });
+      recall(server, image, replica -> {});
     } else if (image.fragments().stream().noneMatch(each -> each.replicas().isEmpty())
         && context.read(rows -> new TierIndex(rows).image(chunk.id())) == null) {
       // It needs no check, because it replaces nothing, and every read is checked.
@@ -187,6 +208,54 @@ final class RestoredStripes {
           });
     }
     return true;
+  }
+
+  /**
+   * The key of a stripe may be retired only if the lost masters have left the chunk's own image.
+   */
+  private void verifyOther(Found stripe, ChunkRow chunk) {
+    ImageLocation other = context.read(rows -> new ChunkIndex(rows).locateImage(chunk));
+    List<ServerRow> live = context.liveServers();
+    if (other != null && !live.isEmpty()) {
+      busy.add(chunk.id());
+      context.call(
+          live.get(0),
+          new ChunkRequest.VerifyImage(other),
+          reply -> {
+            stripe.spare = reply instanceof ChunkReply.Done;
+            end(stripe, reply);
+          });
+    }
+  }
+
+  private void recallLost(Found stripe) {
+    stripe.dueNanos = context.nanos() + RETRY_NANOS;
+    boolean wanted =
+        stripe.hasEnough()
+            && !hasReplica(stripe.chunk())
+            && context.lostChunks().hasListedServers();
+    List<ServerRow> live = wanted ? context.liveServers() : List.of();
+    if (!live.isEmpty()) {
+      busy.add(stripe.chunk());
+      recall(
+          live.get(0),
+          context.read(rows -> locate(new Registry(rows), stripe)),
+          replica -> context.lostChunks().onRecalled(stripe.chunk(), replica, true));
+    }
+  }
+
+  private void recall(ServerRow server, ImageLocation image, Consumer<Replica> ifMade) {
+    context.call(
+        server,
+        new ChunkRequest.RecallImage(image),
+        reply -> {
+          if (reply instanceof ChunkReply.Done) {
+            Replica replica = new Replica(server.store(), server.generation());
+            recalled.put(image.id().chunk(), replica);
+            ifMade.accept(replica);
+          }
+          busy.remove(image.id().chunk());
+        });
   }
 
   private static boolean isSettled(RowSource rows, Found stripe, ChunkRow chunk) {

@@ -3,7 +3,9 @@ package io.oncefs.master.leader.tier;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.CopySpace;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.context.DeletionHold;
 import io.oncefs.master.context.ProposalResult;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Result;
@@ -185,5 +187,18 @@ final class TierContext {
 
   static boolean isRefused(ChunkReply reply, Code code) {
     return reply instanceof Refused refused && refused.code() == code;
+  }
+
+  LostChunks lostChunks() {
+    return environment.lostChunks();
+  }
+
+  /** See {@link ChunkIndex#isLost}. */
+  boolean isLost(ChunkId chunk) {
+    return read(rows -> new ChunkIndex(rows).isLost(chunk));
+  }
+
+  DeletionHold deletions() {
+    return environment.deletions();
   }
 }

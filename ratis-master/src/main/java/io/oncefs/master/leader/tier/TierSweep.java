@@ -178,6 +178,8 @@ final class TierSweep {
         present.add(each.id().chunk());
       } else if (fate == TierIndex.Fate.DELETE) {
         steps.add(ImageStep.of(Kind.ORPHAN, tier.name(), each.id()));
+      } else if (fate == TierIndex.Fate.SALVAGE && new ChunkIndex(rows).isLost(each.id().chunk())) {
+        restored.add(each, null);
       } else if (fate == TierIndex.Fate.ADOPT && chunk != null) {
         if (image == null
             && !chunk.isOpen()

@@ -3,6 +3,7 @@ package io.oncefs.master.leader.tier;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.context.DeletionHold;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
@@ -77,7 +78,9 @@ public final class Tiering {
       Consumer<ChunkId> seal,
       Consumer<FileId> openTail,
       BiConsumer<StoreId, ChunkId> suspectReplica,
-      Predicate<ChunkId> isUnrepairable) {}
+      Predicate<ChunkId> isUnrepairable,
+      LostChunks lostChunks,
+      DeletionHold deletions) {}
 
   public Tiering(Environment environment) {
     this.environment = environment;
@@ -152,8 +155,26 @@ public final class Tiering {
    * Handles a listed fragment that only the masters before a restore knew of. Returns false if it
    * must be listed again later.
    */
-  public boolean onRestoredFragment(Fragment fragment, StoredFragment stored, ChunkRow chunk) {
+  public boolean onRestoredFragment(
+      Fragment fragment, StoredFragment stored, @Nullable ChunkRow chunk) {
     return restoredStripes.add(fragment, stored, chunk);
+  }
+
+  /**
+   * Says why the tiers may still hold an unknown chunk of the lost masters, or returns an empty
+   * string.
+   */
+  public String awaitedBySalvage() {
+    if (undefinedTiers.mayExist()) {
+      return "the tiers that the chunkservers have credentials for to be defined";
+    }
+    for (TierRow each : tiers()) {
+      TierSweep sweep = sweeps.get(each.tier().name());
+      if (!each.tier().isCode() && (sweep == null || sweep.restored().mayHoldLost())) {
+        return "the objects in tier " + each.tier().name();
+      }
+    }
+    return restoredStripes.mayHoldLost() ? "erasure-coded chunks to be decoded" : "";
   }
 
   /** Whether stripes from before a metadata restore wait to be adopted. */
@@ -222,9 +243,11 @@ public final class Tiering {
 
   private boolean knowsKeysInUse() {
     List<TierRow> tiers = tiers();
+
     return context.read(rows -> Counters.read(rows, Counters.Counter.RESTORED_ATTEMPTS_TO)) == 0
         || (!undefinedTiers.mayExist()
-            && restoredStripes.isEmpty()
+            && !context.read(rows -> new ChunkIndex(rows).isSalvaging())
+            && !restoredStripes.mayAdopt()
             && (tiers.isEmpty() || scan.hasDescribedAll())
             && sweeps.values().stream().allMatch(each -> each.restored().isDone()));
   }

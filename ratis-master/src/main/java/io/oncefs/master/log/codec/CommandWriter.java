@@ -6,6 +6,7 @@ import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.command.Candidate;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.PlannedChunk;
+import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.security.User;
 import java.util.List;
 
@@ -209,5 +210,29 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   @Override
   public Entries.Entry.Builder extendDigests(Command.ExtendDigests from) {
     return entry.setExtendDigests(from.rows());
+  }
+
+  @Override
+  public Entries.Entry.Builder adoptChunk(Command.AdoptChunk from) {
+    Entries.AdoptChunk.Builder to =
+        Entries.AdoptChunk.newBuilder()
+            .setChunk(from.chunk().value())
+            .setFile(from.file().value())
+            .setStart(from.start())
+            .setCapacity(from.capacity())
+            .setReplication(from.replication())
+            .setApart(from.apart());
+    from.replicas().forEach(each -> to.addReplicas(Part.write(each)));
+    Predecessor predecessor = from.predecessor();
+    if (predecessor != null) {
+      to.setPredecessor(predecessor.chunk().value())
+          .setPredecessorEnd(Part.write(predecessor.sealedAt()));
+    }
+    return entry.setAdoptChunk(to);
+  }
+
+  @Override
+  public Entries.Entry.Builder endSalvage(Command.EndSalvage from) {
+    return entry.setEndSalvage(true);
   }
 }

@@ -12,10 +12,12 @@ import io.oncefs.master.model.command.LogEntry;
 import io.oncefs.master.model.command.PlannedChunk;
 import io.oncefs.master.model.command.SealConfirmation;
 import io.oncefs.master.model.command.UncommittedParts;
+import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
+import java.util.List;
 
 /** Encodes and decodes log entries. */
 public final class EntryCodec {
@@ -90,6 +92,8 @@ public final class EntryCodec {
       case RESERVE_CHUNKS -> new Command.ReserveChunks(entry.getReserveChunks());
       case PUBLISH_FILE -> ChangeEntries.read(entry.getPublishFile());
       case EXTEND_DIGESTS -> new Command.ExtendDigests(entry.getExtendDigests());
+      case ADOPT_CHUNK -> adoptChunk(entry.getAdoptChunk());
+      case END_SALVAGE -> new Command.EndSalvage();
       case EXPIRE_EVENTS -> new Command.ExpireEvents(entry.getExpireEvents());
       case CHANGE_IMAGES -> TierCodecs.read(entry.getChangeImages());
       case COMMAND_NOT_SET ->
@@ -159,5 +163,20 @@ public final class EntryCodec {
 
   private static Command reclaim(Entries.Reclaim from) {
     return new Command.Reclaim(new FileId(from.getRoot()), from.getRows());
+  }
+
+  private static Command adoptChunk(Entries.AdoptChunk from) {
+    ChunkId predecessor = Part.readChunk(from.getPredecessor());
+    return new Command.AdoptChunk(
+        new ChunkId(from.getChunk()),
+        new FileId(from.getFile()),
+        from.getStart(),
+        from.getCapacity(),
+        predecessor == null
+            ? null
+            : new Predecessor(predecessor, Part.read(from.getPredecessorEnd()), List.of()),
+        from.getReplication(),
+        from.getReplicasList().stream().map(Part::readReplica).toList(),
+        from.getApart());
   }
 }

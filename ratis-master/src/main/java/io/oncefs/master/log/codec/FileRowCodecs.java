@@ -9,6 +9,7 @@ import io.oncefs.master.model.row.ChunkSpan;
 import io.oncefs.master.model.row.DirectoryCopy;
 import io.oncefs.master.model.row.FileEdits;
 import io.oncefs.master.model.row.RetentionRow;
+import io.oncefs.master.model.row.SalvageRow;
 import io.oncefs.master.model.row.SnapshotRow;
 import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.model.row.UsageRow;
@@ -24,6 +25,7 @@ import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.protocol.file.Revisions;
 import io.oncefs.wire.codec.TransactionCodec;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Encodes the rows of extents, file properties, snapshots and transactions. */
@@ -131,6 +133,28 @@ public final class FileRowCodecs {
   public static final Codec<Revisions> REVISIONS =
       RowCodecs.codec(
           Parts.Revisions.parser(), FileRowCodecs::writeRevisions, FileRowCodecs::readRevisions);
+
+  /** Encodes the kind in one byte, and the origin and the offset in eight each. */
+  public static final Codec<SalvageRow> SALVAGE =
+      new Codec<>() {
+        @Override
+        public byte[] encode(SalvageRow row) {
+          return ByteBuffer.allocate(1 + 2 * Long.BYTES)
+              .put((byte) SALVAGE_KINDS.indexOf(row.kind()))
+              .putLong(row.origin().value())
+              .putLong(row.offset())
+              .array();
+        }
+
+        @Override
+        public SalvageRow decode(byte[] bytes) {
+          ByteBuffer row = ByteBuffer.wrap(bytes);
+          return new SalvageRow(
+              SALVAGE_KINDS.get(row.get()), new FileId(row.getLong()), row.getLong());
+        }
+      };
+
+  private static final List<SalvageRow.Kind> SALVAGE_KINDS = List.of(SalvageRow.Kind.values());
 
   private FileRowCodecs() {}
 

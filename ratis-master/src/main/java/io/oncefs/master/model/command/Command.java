@@ -6,6 +6,8 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.model.Replica;
+import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
@@ -387,6 +389,47 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * Makes a chunk that only lost masters knew of the open tail of its file, or of a file in {@code
+   * /lost+found}. An ordinary seal then ends it. It needs feature level 9.
+   *
+   * @param file the file that the chunk's description names
+   * @param predecessor the chunk that it follows, or null; its replicas are not logged
+   * @param replication the number of replicas that it was opened with
+   * @param replicas the replicas that were found
+   * @param apart whether it must not be added to its own file
+   */
+  record AdoptChunk(
+      ChunkId chunk,
+      FileId file,
+      long start,
+      long capacity,
+      @Nullable Predecessor predecessor,
+      int replication,
+      List<Replica> replicas,
+      boolean apart)
+      implements Command {
+    public AdoptChunk {
+      replicas = List.copyOf(replicas);
+    }
+
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.adoptChunk(this);
+    }
+  }
+
+  /**
+   * Lets the files from before a restore grow again, and aborts the open transactions from before
+   * it. It needs feature level 9.
+   */
+  record EndSalvage() implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.endSalvage(this);
+    }
+  }
+
   /** Visits a command, with one method for each kind. */
   interface Cases<R> {
     R change(Change command);
@@ -440,5 +483,9 @@ public sealed interface Command {
     R expireEvents(ExpireEvents command);
 
     R extendDigests(ExtendDigests command);
+
+    R adoptChunk(AdoptChunk command);
+
+    R endSalvage(EndSalvage command);
   }
 }

@@ -59,7 +59,10 @@ final class FakeBucket {
               ? new ChunkReply.Done()
               : new Refused(Refused.Code.CORRUPT, 0, id.name() + " is missing");
     } else if (task instanceof ChunkRequest.DescribeImage describe) {
-      return new ChunkReply.Encoding(encodings.get(describe.image().id()));
+      ImageEncoding encoding = encodings.get(describe.image().id());
+      return encoding == null
+          ? new Refused(Refused.Code.CORRUPT, 0, "it is not an image")
+          : new ChunkReply.Encoding(encoding);
     } else if (task instanceof ChunkRequest.InspectBucket) {
       return new ChunkReply.Texts(List.of());
     }

@@ -160,7 +160,7 @@ class TieringTest {
   @Test
   void restoredMastersChangeTheBucketOnlyAfterTheConfirmation() {
     write("/old");
-    cluster.members.forEach(FakeQuorum.Member::restore);
+    cluster.members.forEach(FakeQuorum.Member::restoreWithoutWaiting);
     cluster.lead(2);
     bucket.changes.clear();
 
@@ -177,15 +177,42 @@ class TieringTest {
   }
 
   @Test
+  void aRestoreIsNotConfirmedWhileAChunkserverIsSilent() {
+    restoreAndSalvage();
+    cluster.servers.silence(MasterCluster.store(2));
+    cluster.lead(2);
+    cluster.advance(SETTLE_MILLIS);
+    assertRefused(
+        "not reported",
+        cluster.ask(
+            cluster.leader(), new TierChange.ConfirmRestore(cluster.freshRequest(), false)));
+    cluster.servers.revive(MasterCluster.store(2));
+    cluster.advance(SETTLE_MILLIS);
+    change(new TierChange.ConfirmRestore(cluster.freshRequest(), false));
+  }
+
+  private void restoreAndSalvage() { // A server is listed only if it holds something.
+    for (int i = 1; i <= 3; i++) {
+      cluster.servers.hold(MasterCluster.store(i), new ChunkId(5_000), 1);
+    }
+    cluster.members.forEach(FakeQuorum.Member::restore);
+  }
+
+  @Test
   void anObjectOfTheLostMastersStaysUntilItIsDiscarded() {
     ImageId lost = new ImageId(new ChunkId(500), 500);
-    cluster.members.forEach(FakeQuorum.Member::restore);
+    restoreAndSalvage();
+    // The object cannot be read, so the salvage waits for it.
     bucket.objects.add(lost);
     cluster.lead(2);
+    cluster.advance(SETTLE_MILLIS);
+    assertRefused(
+        "the salvage is incomplete",
+        cluster.ask(cluster.leader(), new TierChange.ConfirmRestore(cluster.freshRequest(), true)));
+    cluster.members.forEach(FakeQuorum.Member::stopWaiting);
     change(new TierChange.ConfirmRestore(cluster.freshRequest(), false));
     cluster.advance(2 * SETTLE_MILLIS);
     assertEquals(Set.of(lost), bucket.objects);
-
     change(new TierChange.ConfirmRestore(cluster.freshRequest(), true));
     cluster.advance(5_000);
     assertEquals(Set.of(), bucket.objects);
@@ -276,7 +303,7 @@ class TieringTest {
     ChunkInfo chunk = write("/f");
     encrypt("/", FIRST);
     bucket.down = true;
-    cluster.members.forEach(FakeQuorum.Member::restore);
+    cluster.members.forEach(FakeQuorum.Member::restoreWithoutWaiting);
     ImageId ofLostMasters = new ImageId(id(chunk), 500);
     bucket.objects.add(ofLostMasters);
     bucket.encodings.put(ofLostMasters, ImageEncoding.of(false, SECOND));
@@ -309,7 +336,7 @@ class TieringTest {
 
   /** Restores the masters, and puts an object of the lost masters into the bucket. */
   private void restoreWithObject(ChunkInfo chunk, ImageEncoding encoding) {
-    cluster.members.forEach(FakeQuorum.Member::restore);
+    cluster.members.forEach(FakeQuorum.Member::restoreWithoutWaiting);
     ImageId ofLostMasters = new ImageId(id(chunk), 500);
     bucket.objects.add(ofLostMasters);
     bucket.encodings.put(ofLostMasters, encoding);

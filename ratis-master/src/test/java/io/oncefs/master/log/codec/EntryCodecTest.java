@@ -72,6 +72,17 @@ class EntryCodecTest {
         new Command.AssignDuty(STORE, AdminState.MAINTENANCE, 60_000),
         new Command.SwitchBalancing(true),
         new Command.ExtendDigests(1_000),
+        new Command.EndSalvage(),
+        new Command.AdoptChunk(new ChunkId(9), new FileId(4), 0, 64, null, 1, List.of(), true),
+        new Command.AdoptChunk(
+            new ChunkId(9),
+            new FileId(4),
+            70,
+            64,
+            new Predecessor(new ChunkId(8), new Position(3, 70, new Digest(5)), List.of()),
+            3,
+            List.of(new Replica(new StoreId(new Id128(1, 2)), new Generation(3))),
+            false),
         new Command.RaiseFeatureLevel(FeatureLevel.V4),
         new Command.ChangeImages(
             Arrays.stream(ImageStep.Kind.values())

@@ -71,6 +71,16 @@ public final class QuorumChanges {
    */
   public JsonNode leader() throws CommandFailure, InterruptedException {
     try {
+      Optional<JsonNode> known = currentLeader();
+      if (known.isPresent()) {
+        return known.get();
+      }
+    } catch (CommandFailure failure) {
+      if (failure.code() == ExitCode.DENIED) {
+        throw failure;
+      }
+    }
+    try {
       Await.until("a leader", LEADER_TIMEOUT, () -> currentLeader().isPresent());
     } catch (Await.TimedOut timeout) {
       throw noLeader(timeout);
@@ -137,6 +147,11 @@ public final class QuorumChanges {
   public JsonNode stepDown() throws CommandFailure, InterruptedException {
     post(leader().at("/node/http").asText(), "/v1/raft/step-down");
     return leader();
+  }
+
+  /** Has the leader perform an action. */
+  public void postToLeader(String path) throws CommandFailure, InterruptedException {
+    post(leader().at("/node/http").asText(), path);
   }
 
   /** Takes a snapshot on one master. Returns its log index, or -1 if the master took none. */

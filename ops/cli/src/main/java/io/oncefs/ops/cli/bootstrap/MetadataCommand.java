@@ -8,6 +8,7 @@ import io.oncefs.master.ratis.storage.MasterDirectory;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
+import io.oncefs.ops.archive.ArchiveConfig;
 import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.admin.QuorumChanges;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -41,7 +42,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "metadata",
     mixinStandardHelpOptions = true,
-    description = "Backs up and restores the masters' metadata.")
+    description = "Backs up and restores the masters' metadata.",
+    subcommands = SalvageReportCommand.class)
 public final class MetadataCommand {
   private static final String OLD_SNAPSHOT =
       "could not take a fresh snapshot, using the latest one: ";
@@ -151,9 +153,11 @@ public final class MetadataCommand {
       mixinStandardHelpOptions = true,
       description =
           "Recovers from the permanent loss of a majority of the masters. It creates a new"
-              + " one-master quorum from a surviving master's directory or from a backup. Add the"
-              + " other masters with replace-master. Changes that only the lost masters had are"
-              + " lost. All former masters must be stopped.")
+              + " one-master quorum from a surviving master's directory, a backup or an archive."
+              + " Add the other masters with replace-master. Changes that only the lost masters had"
+              + " are lost. All former masters must be stopped. Without --yes, it only says what it"
+              + " would do.",
+      footer = "oncefs metadata restore --dir /data/oncefs/master-9640 --from s3://backups/oncefs")
   int restore(
       @Mixin OutputOptions options,
       @Option(
@@ -164,11 +168,18 @@ public final class MetadataCommand {
           Path directory,
       @Option(
               names = "--from",
-              paramLabel = "DIR",
+              paramLabel = "SOURCE",
               description =
-                  "A master's directory or a backup to restore from. Default: the contents of"
-                      + " --dir.")
-          @Nullable Path from,
+                  "A master's directory, a backup, or the directory or s3:// URL of an archive."
+                      + " Default: the contents of --dir.")
+          @Nullable String from,
+      @Option(
+              names = "--last-good-entry",
+              paramLabel = "INDEX",
+              description =
+                  "Restore an archive although it has a damaged or missing object. The command"
+                      + " names the index.")
+          @Nullable Long lastGoodEntry,
       @Option(
               names = "--beyond-chunk",
               converter = NumericIds.OfChunk.class,
@@ -193,47 +204,95 @@ public final class MetadataCommand {
                   "Declare that the original cluster is gone for good, as `metadata confirm` does."
                       + " Never use it for a rehearsal.")
           boolean replacesOriginal,
+      @Option(
+              names = "--check",
+              description =
+                  "Only read and verify the archive, which is safe while the cluster runs. Exits"
+                      + " with 10 if an object is damaged or missing.")
+          boolean check,
       @Option(names = "--yes", description = "Confirm the restore.") boolean yes)
       throws Exception {
     RangeCheck.check("--beyond-chunk", beyondChunk, 0, CHUNK_MAX);
     MasterLocation location = MasterLocation.of(directory, file, self, options);
-    Path source = from == null ? location.data() : from.toAbsolutePath().normalize();
+    MetadataRestore restore =
+        new MetadataRestore(
+            location.quorum().cluster(),
+            MasterPorts.raft(location.master()),
+            beyondChunk,
+            replacesOriginal,
+            new RealHost(new HaltOnFault()));
+    try (ArchiveSource archive = from == null ? null : ArchiveSource.of(from, location)) {
+      if (archive != null) {
+        if (check) {
+          return archive.check().number();
+        } else if (!yes) {
+          throw archive.preview();
+        }
+        return HomeLock.withLock(
+            location.home(),
+            () ->
+                restore(
+                    options,
+                    location,
+                    archive.store().location(),
+                    replacesOriginal,
+                    scratch ->
+                        restore.restore(
+                            archive.store(),
+                            scratch,
+                            read -> archive.approve(read, lastGoodEntry))));
+      }
+    }
+    Path source = from == null ? location.data() : Path.of(from).toAbsolutePath().normalize();
+    if (check || lastGoodEntry != null) {
+      throw new CommandFailure(ExitCode.NOT_FOUND, source + " has no archive of this cluster");
+    }
     if (!yes) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "this would create a new quorum from "
               + source
+              + (from == null || MetadataRestore.isSource(source)
+                  ? ""
+                  : ", which is not a master's directory, a backup or an archive of this cluster")
               + ", and lose any changes that only other masters had; nothing was done",
           "repeat this command with --yes");
     }
     return HomeLock.withLock(
-        location.home(), () -> restore(options, location, source, beyondChunk, replacesOriginal));
+        location.home(),
+        () ->
+            restore(
+                options,
+                location,
+                source.toString(),
+                replacesOriginal,
+                scratch -> restore.restore(source, scratch)));
+  }
+
+  /** Makes the new master's directory at a scratch path. */
+  private interface Source {
+    MetadataRestore.Restored restoreTo(Path scratch) throws IOException, CommandFailure;
   }
 
   private static int restore(
       OutputOptions options,
       MasterLocation location,
-      Path source,
-      long beyondChunk,
-      boolean replacesOriginal)
+      String sourceName,
+      boolean replacesOriginal,
+      Source source)
       throws IOException, CommandFailure, InterruptedException {
     requireNoOtherMaster(location);
     location.requireStopped();
     // Restores into a scratch directory, so that a bad source leaves the current data untouched.
     Path scratch = MasterDirectory.scratch(location.data(), "restored");
     DurableFiles.deleteTree(scratch);
-    MetadataRestore.Restored restored =
-        new MetadataRestore(
-                location.quorum().cluster(),
-                MasterPorts.raft(location.master()),
-                beyondChunk,
-                replacesOriginal,
-                new RealHost(new HaltOnFault()))
-            .restore(source, scratch);
+    MetadataRestore.Restored restored = source.restoreTo(scratch);
     Path quarantined = location.quarantine();
     MasterDirectory.install(scratch, location.data());
-    Path restoredFrom =
-        source.equals(location.data()) && quarantined != null ? quarantined : source;
+    String restoredFrom =
+        sourceName.equals(location.data().toString()) && quarantined != null
+            ? quarantined.toString()
+            : sourceName;
     location.start();
     report(options, location, restoredFrom, restored);
     if (!restored.level().includes(FeatureLevel.V9)) {
@@ -241,14 +300,14 @@ public final class MetadataCommand {
           "warning: the restored state has feature level "
               + restored.level().number()
               + ", at which an old stream offset or ETag can match bytes that are written from now"
-              + " on; raise the level before writers resume:");
+              + " on, and nothing is salvaged; raise the level before writers resume:");
       options.say(
           "  oncefs feature-level raise --config " + ShellQuote.of(location.configuration()));
     }
     if (!replacesOriginal) {
       options.say(
-          "if the cluster has a tier, nothing is uploaded to or deleted from its bucket until you"
-              + " declare that this cluster replaces the original:");
+          "if the cluster has a tier or an archive, nothing is stored or deleted there until you"
+              + " declare that this cluster replaces the original; never do that for a rehearsal:");
       options.say(
           "  oncefs metadata confirm --yes --config " + ShellQuote.of(location.configuration()));
     }
@@ -260,7 +319,7 @@ public final class MetadataCommand {
       mixinStandardHelpOptions = true,
       description =
           "Declares that a restored cluster replaces the original, which must never run again. Only"
-              + " then does it upload to and delete from the buckets of its tiers. Never confirm a"
+              + " then does it change its archive and the buckets of its tiers. Never confirm a"
               + " rehearsal, because it would delete objects that the original needs.")
   int confirm(
       @Mixin ClusterOptions cluster,
@@ -269,7 +328,7 @@ public final class MetadataCommand {
               names = "--discard-lost",
               description =
                   "Also delete the replicas, fragments and objects of the chunks that were opened"
-                      + " after the backup. They belong to no file, but may hold the only copy of"
+                      + " after the backup and are not salvaged yet. They may hold the only copy of"
                       + " acknowledged appends.")
           boolean discardLost,
       @Option(
@@ -297,6 +356,51 @@ public final class MetadataCommand {
     return ExitCode.OK.number();
   }
 
+  @Command(
+      name = "archive-key",
+      mixinStandardHelpOptions = true,
+      description =
+          "Makes the key that encrypts the archive, or adds a version to it. Copy its file to every"
+              + " master, and keep a copy elsewhere: the archive cannot be read without it.",
+      footer = "oncefs metadata archive-key --config /data/oncefs/oncefs.conf")
+  int archiveKey(
+      @Mixin ConfigOptions configuration,
+      @Mixin OutputOptions options,
+      @Option(
+              names = "--rotate",
+              description =
+                  "Add a version to an existing key. New objects use it, and older ones still need"
+                      + " theirs.")
+          boolean rotate)
+      throws IOException, CommandFailure {
+    ArchiveConfig archive = configuration.load(Section.MASTER).daemon().archive();
+    if (archive.keyFile().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "there is no place for the key",
+          "name the cluster's file with --config, or set oncefs.master.archive-key-file");
+    } else if (rotate != (archive.keyVersion() > 0)) {
+      throw rotate
+          ? new CommandFailure(
+              ExitCode.NOT_FOUND,
+              archive.keyFile() + " has no key to rotate",
+              "repeat this command without --rotate")
+          : new CommandFailure(
+              ExitCode.EXISTS,
+              archive.keyFile() + " already has the key",
+              "to add a version, repeat this command with --rotate");
+    }
+    int version = archive.addKeyVersion();
+    options.confirm(
+        "added version "
+            + version
+            + " to "
+            + archive.keyFile()
+            + "; copy that file to every master, and keep a copy outside the cluster",
+        Map.of("file", archive.keyFile(), "version", version));
+    return ExitCode.OK.number();
+  }
+
   /**
    * Fails if another master is running. Even a follower could later lead the old quorum alongside
    * the new one.
@@ -308,7 +412,8 @@ public final class MetadataCommand {
     if (running.values().stream().anyMatch(each -> each.path("leaderReady").asBoolean())) {
       throw new CommandFailure(
           ExitCode.EXISTS,
-          "the masters have a leader, so the majority is not lost",
+          "the masters have a leader, so the majority is not lost; a rehearsal needs its own"
+              + " oncefs.masters",
           "oncefs replace-master --dir " + ShellQuote.of(location.data()) + location.moreOptions());
     }
     for (String each : running.keySet()) {
@@ -330,12 +435,12 @@ public final class MetadataCommand {
   private static void report(
       OutputOptions options,
       MasterLocation location,
-      Path restoredFrom,
+      String restoredFrom,
       MetadataRestore.Restored restored) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("master", restored.identity().node().value());
     fields.put("group", restored.identity().group().toString());
-    fields.put("from", restoredFrom.toString());
+    fields.put("from", restoredFrom);
     fields.put("term", restored.position().term());
     fields.put("index", restored.position().index());
     fields.put("replayed", restored.replayed());
@@ -343,9 +448,13 @@ public final class MetadataCommand {
     options.say(
         "restored up to entry "
             + restored.position().index()
-            + " of the masters' log. Later changes are missing: files created, renamed or deleted,"
-            + " and appends to chunks opened since then. Their bytes are still on the chunkservers,"
-            + " which keep chunks that belong to no file.");
+            + " of the masters' log. Any later changes, such as renames, deletions and"
+            + " transactions, are lost. Later appends are salvaged from the chunkservers"
+            + (restored.level().includes(FeatureLevel.V9)
+                ? ", and files cannot be appended to until all of those have reported."
+                : " once the feature level is 9."));
+    options.say("to see what is salvaged:");
+    options.say("  oncefs metadata report --config " + ShellQuote.of(location.configuration()));
     if (location.quorum().masters().size() > 1) {
       options.say("next, on the host of each other master, which must be stopped:");
     }

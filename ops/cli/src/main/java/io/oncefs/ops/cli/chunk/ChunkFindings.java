@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 final class ChunkFindings {
   private final Grid grid = Grid.of("file", "chunk", "problem", "address", "detail");
   private final List<FaultyChunk> faulty = new ArrayList<>();
+  private final List<CheckedChunk> lost = new ArrayList<>();
   private long sealed;
   private long open;
   private long replicas;
@@ -49,6 +50,10 @@ final class ChunkFindings {
             .filter(each -> each.finding().isBad())
             .map(each -> each.replica().store())
             .collect(Collectors.toSet());
+    if (!checked.replicas().isEmpty()
+        && checked.replicas().stream().allMatch(each -> each.finding().isBad())) {
+      lost.add(checked);
+    }
     if (misplaced || !checked.isHealthy()) {
       faulty.add(new FaultyChunk(id, misplaced, checked.replication(), bad));
     }
@@ -83,6 +88,11 @@ final class ChunkFindings {
   /** Returns the mutable list of remaining faults. The caller removes those that are repaired. */
   List<FaultyChunk> faulty() {
     return faulty;
+  }
+
+  /** Returns the extents whose chunks have only bad replicas. */
+  List<CheckedChunk> lost() {
+    return lost;
   }
 
   /** Returns the number of sealed chunks. */

@@ -45,9 +45,13 @@ final class TreeCheck {
    * @param report whether to report bad replicas to the masters, which then replace them
    */
   TreeCheck(ChunkInspector inspector, boolean report) {
+    this(inspector, report, new ReplicaChecks(inspector));
+  }
+
+  TreeCheck(ChunkInspector inspector, boolean report, ReplicaChecks checks) {
     this.inspector = inspector;
     this.report = report;
-    this.checks = new ReplicaChecks(inspector);
+    this.checks = checks;
   }
 
   /** Checks a file, or everything below a directory. */

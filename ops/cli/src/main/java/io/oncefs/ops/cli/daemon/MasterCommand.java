@@ -48,6 +48,7 @@ public final class MasterCommand implements Callable<Integer> {
     try (RunningMaster master =
         RunningMaster.start(
             settings.master(),
+            settings.daemon().archive().forMaster(settings.master().cluster()),
             settings.render(),
             guard(settings.adminToken()),
             BrowsePages::of,

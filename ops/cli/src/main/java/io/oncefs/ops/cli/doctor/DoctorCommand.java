@@ -172,6 +172,45 @@ public final class DoctorCommand implements Callable<Integer> {
     }
     results.addAll(VersionChecks.of(versions));
     results.addAll(sharedHosts(chunkservers));
+    results.addAll(archive(quorum));
+    return results;
+  }
+
+  /**
+   * Any master may lead, so each needs the archive. One that does not answer, or is too old, is
+   * reported by another check.
+   */
+  private static List<CheckResult> archive(Masters quorum) throws InterruptedException {
+    List<CheckResult> results = new ArrayList<>();
+    try {
+      quorum
+          .fetch(Route.RECOVERY.path())
+          .forEach(
+              (master, page) -> {
+                JsonNode archive = page.path("archive");
+                String location = archive.path("location").asText();
+                if (!archive.isMissingNode()) {
+                  results.add(
+                      location.isEmpty()
+                          ? CheckResult.warn(
+                              "archive",
+                              master,
+                              "has no archive, so losing all masters loses the changes since the"
+                                  + " last backup",
+                              "set oncefs.master.archive; see the manual's page on disaster"
+                                  + " recovery")
+                          : archive.path("error").asText().isEmpty()
+                              ? CheckResult.ok("archive", master, location)
+                              : CheckResult.warn(
+                                  "archive",
+                                  master,
+                                  archive.path("error").asText(),
+                                  "oncefs cluster health"));
+                }
+              });
+    } catch (CommandFailure unanswered) {
+      return List.of();
+    }
     return results;
   }
 

@@ -36,6 +36,7 @@ public record ClusterHealth(
       problems.addAll(TransactionProblems.of(master.transactions()));
       problems.addAll(TierProblems.of(master.tiers()));
       problems.addAll(MirrorProblems.of(master.mirrors()));
+      problems.addAll(RecoveryProblems.of(master.archive(), master.salvage()));
     } else {
       problems.add(ChunkProblems.notLeading(RaftStatus.leader(log, master)));
     }

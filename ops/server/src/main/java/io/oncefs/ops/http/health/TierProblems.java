@@ -103,7 +103,8 @@ final class TierProblems {
               1,
               Problem.DEGRADED,
               "the masters were restored, so nothing is uploaded to or deleted from a bucket",
-              "if this cluster replaces the original: oncefs metadata confirm --yes"));
+              "if this cluster replaces the original, and is not a rehearsal: oncefs metadata"
+                  + " confirm --yes"));
     }
     for (String each : status.awaitedTiers()) {
       problems.add(
@@ -111,12 +112,12 @@ final class TierProblems {
               "TIER_UNDEFINED",
               1,
               Problem.UNHEALTHY,
-              "the end of a restored file is on no chunkserver, and may be in "
+              "the end of a restored file may be in "
                   + (each.isEmpty()
                       ? "a tier that the backup lacks, because a chunkserver cannot list its tier"
                           + " credentials"
                       : "the tier " + Printable.of(each) + ", which the backup lacks")
-                  + "; the file cannot be read or written meanwhile",
+                  + "; restored files cannot be written meanwhile, and some cannot be read",
               each.isEmpty()
                   ? "upgrade the chunkservers, and check that they can read their tier-credentials"
                       + " files"

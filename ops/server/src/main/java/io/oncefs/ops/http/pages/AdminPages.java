@@ -52,6 +52,7 @@ public final class AdminPages {
             HttpResponse.json(
                 200, allDisks.of(master.servers().stream().filter(ServerInfo::live).toList())));
     pages.put(Route.VERSIONS.path(), query -> HttpResponse.json(200, versions(master, client)));
+    pages.put(Route.RECOVERY.path(), new RecoveryPage(master));
     pages.put(Route.HOME.path(), new LivePage(master));
     return pages;
   }
@@ -74,6 +75,7 @@ public final class AdminPages {
     actions.put(Route.SET_LOG_LEVEL.path(), LogLevels::set);
     if (node instanceof MasterView master) {
       actions.putAll(RaftActions.of(master));
+      actions.put(Route.END_SALVAGE.path(), query -> RecoveryPage.stopWaiting(master));
     }
     return actions;
   }

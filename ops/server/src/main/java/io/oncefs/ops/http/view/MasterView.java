@@ -1,6 +1,9 @@
 package io.oncefs.ops.http.view;
 
+import io.oncefs.master.archive.ArchiveStatus;
+import io.oncefs.master.core.salvage.SalvagedFile;
 import io.oncefs.master.core.transactions.TransactionSummary;
+import io.oncefs.master.leader.salvage.SalvageStatus;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
@@ -13,6 +16,7 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The additional state that a master exposes to its admin pages. */
@@ -41,6 +45,28 @@ public interface MasterView extends NodeView {
 
   /** Returns the tiers if this master leads, and otherwise none. */
   MasterReply.Tiers tiers();
+
+  default ArchiveStatus archive() {
+    return ArchiveStatus.NONE;
+  }
+
+  /** Returns the state of the salvage after a restore, which only the leader knows. */
+  default SalvageStatus salvage() {
+    return SalvageStatus.COMPLETE;
+  }
+
+  /** Returns a page of the files that the salvage has changed or made. */
+  default SalvagedFile.Page salvagedFiles(long after) {
+    return new SalvagedFile.Page(List.of(), 0);
+  }
+
+  /**
+   * Lets the restored files grow although the salvage is incomplete. Completes with false unless
+   * this master leads.
+   */
+  default CompletableFuture<Boolean> endSalvage() {
+    return CompletableFuture.completedFuture(false);
+  }
 
   /** Returns a page of the undecided transactions, as far as this master has applied the log. */
   MasterReply.Transactions undecidedTransactions(long startAfter);

@@ -101,6 +101,9 @@ public final class BankWorkload extends ActorWorkload {
     if (outcome.result() instanceof Result.Transaction step) {
       return isTransfer(step.status());
     }
+    if (command instanceof Command.CommitRound round) {
+      return begun.containsKey(round.members().get(0).transaction());
+    }
     if (!(command instanceof Command.Change logged)) {
       return true;
     }

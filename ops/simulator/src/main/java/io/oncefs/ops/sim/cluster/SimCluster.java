@@ -4,6 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.tables.ReadView;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A simulated cluster of masters, chunkservers and clients on one event queue. */
 public final class SimCluster {
@@ -36,6 +38,10 @@ public final class SimCluster {
   public final SimRaft raft;
   public final SimBucket bucket;
   public final SimKeys keys;
+
+  /** Null unless the masters keep an archive. Set it before the start. */
+  public @Nullable SimArchive archive;
+
   public final ReplicaOracle oracle = new ReplicaOracle();
   final DurabilityOracle durabilityOracle = new DurabilityOracle(oracle);
   public final List<SimMaster> masters = new ArrayList<>();
@@ -166,6 +172,11 @@ public final class SimCluster {
     return raft.size();
   }
 
+  /** Returns the number of log entries that the workloads have seen. */
+  public int observedEntries() {
+    return raft.observed();
+  }
+
   /**
    * Replaces the masters' tables with a backup, as {@code oncefs metadata restore} does. The
    * masters must be stopped.
@@ -174,6 +185,15 @@ public final class SimCluster {
    * @param replacesOriginal whether they may change the bucket at once
    */
   public void restore(int backup, long floor, boolean replacesOriginal) {
+    List<ChunkId> sealed = raft.sealedFrom(backup);
+    oracle.forgetUnappliedSeals(sealed);
+    if (archive
+        == null) { // Nothing has kept the lost masters from deleting the chunks that they have
+      // freed.
+      sealed.stream()
+          .filter(each -> read(rows -> new ChunkIndex(rows).row(each) == null))
+          .forEach(oracle::forgetSeal);
+    }
     raft.truncate(backup);
     masters.forEach(each -> each.restore(floor, replacesOriginal));
   }

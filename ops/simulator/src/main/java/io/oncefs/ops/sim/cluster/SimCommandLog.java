@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim.cluster;
 
 import io.oncefs.common.Checks;
+import io.oncefs.master.log.AppliedEntry;
 import io.oncefs.master.log.CommandApplier;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LeaderInfo;
@@ -29,6 +30,8 @@ final class SimCommandLog implements CommandLog {
   private static final long APPLY_NANOS_MAX = 1_000_000;
   private static final long LATE_ENTRY_NANOS_MAX = 600_000_000;
   private static final long LEARN_NANOS_MAX = 2_000_000_000L;
+
+  private static final int KEPT_ENTRIES = 300;
 
   private final SimRaft raft;
   private final NodeId id;
@@ -237,6 +240,16 @@ final class SimCommandLog implements CommandLog {
    */
   private void later(Runnable task) {
     answers.execute(task);
+  }
+
+  /** The log keeps few entries, so that an outage of the archive leaves a gap. */
+  @Override
+  public @Nullable AppliedEntry read(long index) {
+    if (index < applied() - KEPT_ENTRIES) {
+      return null;
+    }
+    SimRaft.Entry entry = raft.entry((int) index);
+    return new AppliedEntry(new AppliedPosition(entry.term(), index), entry.command());
   }
 
   @Override

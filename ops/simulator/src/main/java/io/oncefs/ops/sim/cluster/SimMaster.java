@@ -9,6 +9,7 @@ import io.oncefs.master.core.MasterState;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.service.MasterNode;
 import io.oncefs.master.service.NodeSettings;
+import io.oncefs.master.service.NodeStatus;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
@@ -29,6 +30,7 @@ public final class SimMaster extends SimNode {
   private MemoryTables.Observed disk = MemoryTables.observed();
   private final MetricRegistry metrics = new MetricRegistry();
   private @Nullable SimCommandLog log;
+  private @Nullable MasterNode running;
   private AppliedPosition checked = AppliedPosition.NOTHING;
 
   SimMaster(SimCluster cluster, int number, double clockRate, FaultHandler faults) {
@@ -98,10 +100,20 @@ public final class SimMaster extends SimNode {
             network.masterCalls(started),
             opened,
             tables,
-            new MasterMetrics(metrics));
+            new MasterMetrics(metrics),
+            cluster.archive == null ? null : cluster.archive.settings());
+    running = node;
     started.serve(node);
     node.start();
     cluster.raft.join(opened);
+  }
+
+  /** Returns its status if it leads and has scanned all chunks; otherwise null. */
+  public @Nullable NodeStatus statusIfLeading() {
+    MasterNode node = running;
+    return node != null && log != null && log.isReadyLeader() && node.status().counted()
+        ? node.status()
+        : null;
   }
 
   /**
@@ -128,6 +140,7 @@ public final class SimMaster extends SimNode {
   void crash() {
     SimCommandLog crashed = log;
     log = null;
+    running = null;
     if (crashed != null) {
       cluster.raft.leave(crashed);
     }

@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim.cluster;
 
 import io.oncefs.common.Checks;
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.codec.EntryCodec;
@@ -17,8 +18,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,7 @@ public final class SimRaft {
   /** Receives each command and its outcome when the first master applies it. */
   public BiConsumer<Command, Outcome> observer = (command, outcome) -> {};
 
+  private final NavigableMap<Integer, ChunkId> firstSeals = new TreeMap<>();
   private int seen;
   final CoverageObserver coverage;
   private final ReplicaOracle oracle;
@@ -123,6 +127,12 @@ public final class SimRaft {
     Checks.invariant(up.isEmpty(), "the log is truncated while masters run");
     entries.subList(index, entries.size()).clear();
     seen = Math.min(seen, index);
+    firstSeals.tailMap(index).clear();
+  }
+
+  /** Returns the chunks whose seals were decided by the entries from this index on. */
+  List<ChunkId> sealedFrom(int index) {
+    return List.copyOf(firstSeals.tailMap(index).values());
   }
 
   Entry entry(int index) {
@@ -150,6 +160,7 @@ public final class SimRaft {
       if (entry.command() instanceof Command.Seal seal
           && decoded.result() instanceof Result.Decided decided
           && decided.first()) {
+        firstSeals.put(index, seal.chunk());
         oracle.logged(
             seal.chunk(), Objects.requireNonNull(decided.chunk().sealedAt()), seal.valid());
       }
@@ -180,5 +191,10 @@ public final class SimRaft {
     leader = elected;
     term++;
     elected.elected(term);
+  }
+
+  /** Returns the number of entries that the observers have seen. */
+  int observed() {
+    return seen;
   }
 }

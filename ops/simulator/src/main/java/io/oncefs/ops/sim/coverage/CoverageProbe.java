@@ -142,6 +142,12 @@ public enum CoverageProbe {
 
   // Only runs with a restore reach the following branches.
   RESTORE_WITHOUT_TIER("a restored tail waited for a tier that the backup lacked"),
+  SALVAGED_IN_PLACE("a chunk of the lost masters was added to its file"),
+  SALVAGED_APART("a chunk of the lost masters went to /lost+found"),
+  SALVAGED_CUT("the bytes from a lost transaction on went to /lost+found"),
+  SALVAGED_STAGED("the staged part of an undecided transaction went to /lost+found"),
+  SALVAGED_COLD("the lost masters had moved a chunk that only they knew of to a tier or a code"),
+  SALVAGE_RESUMED("a writer went on across a restore without opening its file again"),
   RESTORE_DISCARDED("the chunks that only the lost masters knew of were discarded"),
 
   // Only the workload with change feeds reaches the following branches.

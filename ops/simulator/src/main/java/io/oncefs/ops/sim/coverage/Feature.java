@@ -36,7 +36,9 @@ public enum Feature {
   /** The servers start at an old version, and are upgraded one at a time. */
   UPGRADE(0.25),
   /** At the end, the masters are restored from a backup, and everything is checked again. */
-  RESTORE(0.5);
+  RESTORE(0.5),
+  /** The leader keeps an archive, which fails now and then. A restore uses it. */
+  ARCHIVE(0.5);
 
   /** The modelled files with all kinds of change. */
   public static final Set<Feature> EDITING =

@@ -4,9 +4,11 @@ import io.oncefs.common.FileId;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimArchive;
 import io.oncefs.ops.sim.cluster.SimBucket.BucketFault;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
@@ -18,16 +20,20 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a backup of the masters once the other workloads have been checked, lets chunks move on,
- * and restores the backup. Nothing that was acknowledged before the backup may be lost, and the
- * bucket must not change until the restore is confirmed.
+ * Takes a backup of the masters once the other workloads have been checked, or stops their archive.
+ * It lets chunks move on and {@link SalvageWorkload} append, and restores that state. Nothing that
+ * was acknowledged may be lost, and neither the bucket nor the archive may change until the restore
+ * is confirmed.
  */
 public final class RestoreWorkload extends ActorWorkload {
   private static final long SECOND = 1_000_000_000L;
@@ -37,8 +43,10 @@ public final class RestoreWorkload extends ActorWorkload {
    */
   private static final String LATE_FILE = "/late";
 
-  /** A file that grows after the backup, so that only the lost masters know its last chunk. */
+  /** A file that grows by a concatenation after the backup, which the salvage does not repeat. */
   private static final String LOST_FILE = "/lost";
+
+  private static final String LOST_PART = "/lost-part";
 
   /** A tier that is defined after the backup. */
   private static final String LATE_TIER = "late";
@@ -49,6 +57,11 @@ public final class RestoreWorkload extends ActorWorkload {
   private final @Nullable TierWorkload tiers;
   private final List<ActorWorkload> others;
   private final byte[] lateContent;
+  private final SalvageWorkload salvage;
+
+  /** What takes the other workloads' models back, by the number of entries that may be restored. */
+  private final NavigableMap<Integer, List<Runnable>> rollbacks = new TreeMap<>();
+
   private @Nullable FileId lateFile;
 
   /**
@@ -60,8 +73,19 @@ public final class RestoreWorkload extends ActorWorkload {
     this.random = cluster.scheduler.random();
     this.tiers = tiers;
     this.others = others;
+    this.salvage = new SalvageWorkload(cluster, run);
     this.lateContent = new byte[400 + random.nextInt(20_000)];
     random.nextBytes(lateContent);
+    observe(
+        (command, outcome) -> {
+          if (!rollbacks.isEmpty()) {
+            noteModels();
+          }
+        });
+  }
+
+  private void noteModels() {
+    rollbacks.put(cluster.observedEntries(), others.stream().map(ActorWorkload::onBackup).toList());
   }
 
   @Override
@@ -78,23 +102,40 @@ public final class RestoreWorkload extends ActorWorkload {
   /** Backs up and restores the masters. The cluster must then settle, and be checked again. */
   public void restore(SimClient client) {
     moveFor(client, 4 * SECOND);
-    grow(client);
+    grow(client, LOST_FILE);
     lateFile = write(client, LATE_FILE, lateContent);
-    int backup = cluster.backUp();
-    List<Runnable> rollbacks = others.stream().map(ActorWorkload::onBackup).toList();
     // A lost disk may have kept an upgrade from reaching the level of the confirmation.
     boolean canConfirm = cluster.read(Counters::level).includes(FeatureLevel.V9);
+    noteModels();
+    if (canConfirm) {
+      salvage.create(client, tiers);
+    }
+    SimArchive archive = canConfirm ? cluster.archive : null;
+    if (archive != null) {
+      awaitArchive(archive);
+    }
+    if (canConfirm) {
+      salvage.begin();
+    }
+    int backup = cluster.backUp();
+    if (archive != null) {
+      archive.setDown(true);
+    }
     boolean discards = canConfirm && random.nextBoolean();
     boolean replacesOriginal = !canConfirm || random.nextInt(4) == 0;
     TierWorkload lateTier =
         random.nextInt(3) == 0 && tiers != null && !tiers.buckets().isEmpty() ? tiers : null;
-    FileStatus lost = discards ? grow(client) : null;
+    FileStatus lost = discards ? grow(client, LOST_PART) : null;
     diverge(client, lateTier);
 
     cluster.masters.forEach(SimNode::kill);
     run.stepFor(SECOND, "the masters to stop");
-    cluster.restore(backup, 1L << 33, replacesOriginal);
-    rollbacks.forEach(Runnable::run);
+    salvage.stop();
+    int entries = archive == null ? backup : archive.read();
+    cluster.restore(entries, 1L << 33, replacesOriginal);
+    Set<String> archived = archive == null ? Set.of() : archive.names();
+    Objects.requireNonNull(rollbacks.floorEntry(entries)).getValue().forEach(Runnable::run);
+    rollbacks.clear();
     if (!replacesOriginal) {
       cluster.bucket.onChange(
           key -> run.anomaly(key + " was changed before the restore was confirmed"));
@@ -103,23 +144,62 @@ public final class RestoreWorkload extends ActorWorkload {
     if (random.nextInt(3) == 0) {
       rehearse();
     }
+    CompletableFuture<?> early = salvage.appendEarly(client);
     recover(client, lateTier);
     cluster.bucket.onChange(key -> {});
+    if (archive != null && !replacesOriginal && !archive.names().equals(archived)) {
+      run.anomaly("the archive was changed before the restore was confirmed");
+    }
     if (canConfirm) {
-      run.await(
-          client
-              .session()
-              .change(
-                  id -> new TierChange.ConfirmRestore(id, discards, true),
-                  MasterReply.Deleted.class),
-          "the confirmation of the restore");
-      hitIf(discards, CoverageProbe.RESTORE_DISCARDED);
+      confirm(client, false);
+      salvage.awaitSalvage(client);
+      run.await(early, "an append during the salvage");
+      salvage.verify(client, archive != null);
+    }
+    if (discards) {
+      confirm(client, true);
+      hitIf(true, CoverageProbe.RESTORE_DISCARDED);
     }
     seal(client, LATE_FILE);
     if (lost != null) {
       awaitLastChunk(client, lost.file());
-      checkRevision(lost, grow(client));
+      checkRevision(lost, grow(client, LOST_FILE));
     }
+  }
+
+  /** The masters refuse it until the chunkservers have reported. */
+  private void confirm(SimClient client, boolean discards) {
+    String what = "the confirmation of the restore";
+    salvage.await(
+        client,
+        () ->
+            run.await(
+                client
+                    .session()
+                    .change(
+                        id -> new TierChange.ConfirmRestore(id, discards, true),
+                        MasterReply.Deleted.class)
+                    .handle((done, refused) -> refused == null),
+                what),
+        what);
+  }
+
+  /**
+   * Waits until the archive has everything so far, because the other workloads' models include
+   * that.
+   */
+  private void awaitArchive(SimArchive archive) {
+    archive.setDown(false);
+    int entries = cluster.backUp();
+    for (int seconds = 0; seconds < 100; seconds++) {
+      if (cluster.masters.stream()
+          .map(SimMaster::statusIfLeading)
+          .anyMatch(each -> each != null && each.archive().index() >= entries - 1)) {
+        return;
+      }
+      run.stepFor(SECOND / 2, "the archive to catch up");
+    }
+    run.anomaly("the archive does not reach entry " + (entries - 1));
   }
 
   /**
@@ -143,12 +223,19 @@ public final class RestoreWorkload extends ActorWorkload {
     run.anomaly(LOST_FILE + " stays unreadable after the restore");
   }
 
-  /** Appends to the file whose last append the restore loses, and returns its status. */
-  private FileStatus grow(SimClient client) {
+  /**
+   * Adds bytes to the file whose last ones the restore loses, and returns its status.
+   *
+   * @param through the file that they are appended to; another one is then concatenated
+   */
+  private FileStatus grow(SimClient client, String through) {
     cluster.bucket.setFaults(Set.of(), 0);
     byte[] bytes = new byte[500];
     random.nextBytes(bytes);
-    write(client, LOST_FILE, bytes);
+    write(client, through, bytes);
+    if (!through.equals(LOST_FILE)) {
+      change(client, id -> new FileChange.Concat(id, LOST_FILE, List.of(through), false));
+    }
     seal(client, LOST_FILE);
     return run.await(
             client.session().ask(new MasterRequest.Stat(LOST_FILE), MasterReply.Status.class),
@@ -268,5 +355,6 @@ public final class RestoreWorkload extends ActorWorkload {
   public void deleteAll(SimClient client) {
     delete(client, LATE_FILE);
     delete(client, LOST_FILE);
+    salvage.deleteAll(client);
   }
 }

@@ -63,7 +63,7 @@ class RestoredMastersTest {
   }
 
   @Test
-  void refusesAppendsToATailThatTheBackupLacks() {
+  void salvagesATailThatTheBackupLacks() {
     backUp();
     long end = 0;
     while (end < CHUNK_BYTES + 3 * RECORD_BYTES) {
@@ -72,14 +72,8 @@ class RestoredMastersTest {
       advanceSeconds(1);
     }
     restore();
-    CompletableFuture<Appended> lost = append(writer);
-    runUntil(lost::isDone);
-    assertTrue(lost.isCompletedExceptionally(), "its predecessor is not in the file");
-    long length = await(SimReader.read(newClient(), file)).length;
-    assertTrue(length < end, "the file had continued in another chunk");
-    assertEquals(
-        length,
-        await(append(await(client.session().appender(file, SimClient.WRITER_SETTINGS)))).offset());
+    assertEquals(end, await(append(writer)).offset());
+    assertEquals(end + RECORD_BYTES, await(SimReader.read(newClient(), file)).length);
   }
 
   @Test

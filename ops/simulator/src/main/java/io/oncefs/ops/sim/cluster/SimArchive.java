@@ -1,0 +1,96 @@
+package io.oncefs.ops.sim.cluster;
+
+import io.oncefs.common.Checks;
+import io.oncefs.common.Slice;
+import io.oncefs.master.archive.ArchiveReader;
+import io.oncefs.master.archive.ArchiveSettings;
+import io.oncefs.master.archive.ArchivedTables;
+import io.oncefs.master.archive.MemoryArchive;
+import io.oncefs.master.core.MasterState;
+import io.oncefs.master.tables.AppliedPosition;
+import io.oncefs.master.tables.ReadView;
+import io.oncefs.master.tables.TableStore;
+import io.oncefs.master.tables.memory.MemoryTables;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * The archive of a simulated cluster. Its calls fail now and then, and all of them while it is
+ * down.
+ */
+public final class SimArchive {
+  private final SimCluster cluster;
+  private final MemoryArchive store;
+  private final ArchiveSettings settings;
+  private double failureRate;
+
+  public SimArchive(SimCluster cluster) {
+    this.cluster = cluster;
+    SplittableRandom random = cluster.scheduler.random();
+    this.failureRate = random.nextInt(3) * 0.03;
+    this.store = new MemoryArchive(() -> random.nextDouble() < failureRate);
+    this.settings = new ArchiveSettings(store, 1_000, 90_000, 40_000, 16 << 10);
+  }
+
+  ArchiveSettings settings() {
+    return settings;
+  }
+
+  public void setDown(boolean down) {
+    failureRate = down ? 1 : 0;
+  }
+
+  /** Returns the names of its objects. */
+  public Set<String> names() {
+    return Set.copyOf(store.objects().keySet());
+  }
+
+  /**
+   * Reads the archive, checks it against the log, and returns how many entries it includes. The
+   * masters must be stopped.
+   */
+  public int read() {
+    setDown(false);
+    try (ArchivedTables archived =
+        new ArchivedTables(
+            MemoryTables::create,
+            (state, entry) -> state.apply(entry.position(), entry.commands().toBytes()))) {
+      ArchiveReader.Result read = ArchiveReader.read(store, archived);
+      Checks.invariant(
+          read.problems().stream().allMatch(each -> each.startsWith("the entries from")),
+          "the archive has %s",
+          read.problems());
+      int entries = (int) read.position().index() + 1;
+      Checks.invariant(
+          contentOf(archived.tables()).equals(contentOf(replay(entries))),
+          "the archive differs from the log up to %s",
+          read.position());
+      return entries;
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  private TableStore replay(int entries) {
+    TableStore tables = MemoryTables.create();
+    MasterState state = new MasterState(tables);
+    for (int i = 0; i < entries; i++) {
+      SimRaft.Entry entry = cluster.raft.entry(i);
+      AppliedPosition position = new AppliedPosition(entry.term(), i);
+      tables.apply(position, () -> state.apply(position, entry.command().toBytes()));
+    }
+    return tables;
+  }
+
+  private static List<Slice> contentOf(TableStore tables) {
+    try (ReadView view = tables.view()) {
+      return view.rawRows(null, Integer.MAX_VALUE).stream()
+          .flatMap(each -> Stream.of(Slice.of(each.key()), Slice.of(each.value())))
+          .toList();
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package io.oncefs.master.leader.salvage;
+
+/**
+ * Says how far the salvage after a metadata restore is.
+ *
+ * @param holdsFiles whether the files from before the restore cannot grow yet
+ * @param waitsFor what the salvage is waiting for; empty if it is complete
+ */
+public record SalvageStatus(boolean holdsFiles, String waitsFor) {
+  public static final SalvageStatus COMPLETE = new SalvageStatus(false, "");
+}

@@ -1,0 +1,260 @@
+package io.oncefs.master.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.common.Slice;
+import io.oncefs.master.core.rows.Keys;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.log.AppliedEntry;
+import io.oncefs.master.log.CommandLog;
+import io.oncefs.master.tables.AppliedPosition;
+import io.oncefs.master.tables.KeyCodecs;
+import io.oncefs.master.tables.ReadView;
+import io.oncefs.master.tables.TableSpec;
+import io.oncefs.master.tables.TableStore;
+import io.oncefs.master.tables.memory.MemoryTables;
+import io.oncefs.runtime.sim.FailOnFault;
+import io.oncefs.runtime.sim.SimHost;
+import io.oncefs.runtime.sim.SimScheduler;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Writes an archive while leaders change and the store fails, and compares what it restores with
+ * the log.
+ */
+class ArchiveTest {
+  private static final TableSpec<Long, Long> NUMBERS =
+      new TableSpec<>("numbers", KeyCodecs.unsignedLong(), Keys.NUMBER);
+  private static final long SECOND = 1_000_000_000L;
+
+  private final SimScheduler scheduler = new SimScheduler(1);
+  private final SimHost host = new SimHost(scheduler, new FailOnFault());
+  private final TableStore tables = MemoryTables.create();
+  private final List<AppliedEntry> entries = new ArrayList<>();
+  private SplittableRandom random = new SplittableRandom(1);
+  private double failureRate;
+  private final MemoryArchive store = new MemoryArchive(() -> random.nextDouble() < failureRate);
+  private int keptEntries = Integer.MAX_VALUE;
+  private Archiver archiver;
+
+  /** Only the two methods that the archiver uses. */
+  private CommandLog log() {
+    return (CommandLog)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {CommandLog.class},
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("isReadyLeader")) {
+                return true;
+              }
+              long index = (Long) arguments[0];
+              return index < entries.size() - (long) keptEntries ? null : entries.get((int) index);
+            });
+  }
+
+  private void elect() {
+    if (archiver != null) {
+      archiver.close();
+    }
+    archiver =
+        new Archiver(new ArchiveSettings(store, 1_000, 100_000, 30_000, 200), host, log(), tables);
+    archiver.start();
+  }
+
+  /** Each entry sets a row to its own index. */
+  private void append(int count) {
+    for (int i = 0; i < count; i++) {
+      AppliedEntry entry =
+          new AppliedEntry(
+              new AppliedPosition(1, entries.size()),
+              Slice.of(new byte[] {(byte) random.nextInt(100)}));
+      entries.add(entry);
+      tables.apply(entry.position(), () -> apply(tables, entry));
+    }
+  }
+
+  private static void apply(TableStore to, AppliedEntry entry) {
+    to.table(NUMBERS).put((long) entry.commands().toBytes()[0], entry.position().index());
+  }
+
+  private void advance(long seconds) {
+    long end = scheduler.nowNanos() + seconds * SECOND;
+    while (scheduler.nowNanos() < end) {
+      assertTrue(scheduler.step());
+    }
+  }
+
+  private void appendFor(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      append(3);
+      advance(1);
+    }
+    advance(2);
+  }
+
+  /** Restores the archive, and checks the rows against the entries up to the restored one. */
+  private ArchiveReader.Result restore() throws IOException {
+    List<ArchivedTables> own = new ArrayList<>();
+    try (ArchivedTables restored =
+        new ArchivedTables(
+            MemoryTables::create, (state, entry) -> apply(own.get(0).tables(), entry))) {
+      own.add(restored);
+      ArchiveReader.Result read = ArchiveReader.read(store, restored);
+      Map<Long, Long> expected = new TreeMap<>();
+      entries
+          .subList(0, (int) read.position().index() + 1)
+          .forEach(
+              each -> expected.put((long) each.commands().toBytes()[0], each.position().index()));
+      try (ReadView view = restored.tables().view()) {
+        assertEquals(
+            List.copyOf(expected.values()),
+            Scans.values(view.rows(NUMBERS).scan(null, null), Integer.MAX_VALUE));
+      }
+      return read;
+    }
+  }
+
+  private void assertCurrent() throws IOException {
+    ArchiveReader.Result read = restore();
+    assertEquals(
+        List.of(entries.size() - 1L, true), List.of(read.position().index(), read.complete()));
+    assertEquals(new ArchiveStatus("memory", entries.size() - 1, 0, false, ""), archiver.status());
+  }
+
+  private List<String> names(String directory) {
+    return store.objects().keySet().stream().filter(each -> each.startsWith(directory)).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void whatItReportsAsArchivedCanBeRestored(int seed) throws IOException {
+    random = new SplittableRandom(seed);
+    keptEntries = random.nextBoolean() ? 40 : 2_000;
+    append(50);
+    elect();
+    for (int step = 0; step < 120; step++) {
+      append(random.nextInt(20));
+      failureRate = random.nextInt(8) == 0 ? random.nextInt(3) / 2.0 : failureRate;
+      if (random.nextInt(15) == 0) {
+        elect();
+      }
+      advance(random.nextInt(5));
+      if (archiver.archivedIndex() >= 0) {
+        double rate = failureRate;
+        failureRate = 0;
+        assertTrue(restore().position().index() >= archiver.archivedIndex(), "step " + step);
+        failureRate = rate;
+      }
+    }
+    failureRate = 0;
+    advance(10);
+    assertCurrent();
+  }
+
+  private static IntStream seeds() {
+    return IntStream.range(0, 30);
+  }
+
+  @Test
+  void anOutageIsReportedWithItsLag() throws IOException {
+    elect();
+    appendFor(3);
+    failureRate = 1;
+    appendFor(20);
+    assertEquals("the archive is down", archiver.status().error());
+    assertTrue(archiver.status().lagMillis() >= 20_000, archiver.status().toString());
+    failureRate = 0;
+    advance(3);
+    assertCurrent();
+  }
+
+  @Test
+  void keepsTwoSnapshotsAndTheEntriesAfterTheOlderOne() throws IOException {
+    elect();
+    appendFor(350);
+    List<ArchiveNames.Snapshot> kept = ArchiveNames.snapshots(store);
+    assertEquals(2, kept.size());
+    assertTrue(
+        names(ArchiveNames.PARTS).stream()
+            .map(ArchiveNames.Snapshot::parse)
+            .allMatch(kept::contains));
+    assertEquals(
+        kept.get(1).index(), ArchiveNames.Piece.parse(names(ArchiveNames.PIECES).get(0)).last(), 3);
+
+    store.objects().remove(kept.get(0).part(0));
+    ArchiveReader.Result read = restore();
+    assertEquals(
+        List.of(kept.get(1).index(), true, List.of(kept.get(0).part(0) + " is missing")),
+        List.of(read.snapshotIndex(), read.complete(), read.problems()));
+  }
+
+  @Test
+  void aMissingPieceEndsTheRestoreAndIsStoredAgain() throws IOException {
+    elect();
+    appendFor(10);
+    ArchiveNames.Piece missing = ArchiveNames.Piece.parse(names(ArchiveNames.PIECES).get(4));
+    store.objects().remove(missing.name());
+    ArchiveReader.Result read = restore();
+    assertEquals(
+        List.of(
+            missing.first() - 1,
+            false,
+            List.of(
+                "the entries from " + missing.first() + " to " + missing.last() + " are missing")),
+        List.of(read.position().index(), read.complete(), read.problems()));
+    advance(30);
+    assertCurrent();
+  }
+
+  @Test
+  void anEmptiedArchiveGetsANewSnapshot() throws IOException {
+    elect();
+    appendFor(10);
+    store.objects().clear();
+    assertThrows(IOException.class, this::restore);
+    appendFor(30);
+    assertCurrent();
+  }
+
+  @Test
+  void noChangeOfAnObjectRestoresWrongRows() throws IOException {
+    elect();
+    appendFor(120);
+    Map<String, byte[]> intact = Map.copyOf(store.objects());
+    List<String> all = List.copyOf(store.objects().keySet());
+    int reported = 0;
+    for (int trial = 0; trial < 500; trial++) {
+      String name = all.get(random.nextInt(all.size()));
+      byte[] bytes = intact.get(name).clone();
+      bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+      store
+          .objects()
+          .put(
+              name,
+              switch (trial % 3) {
+                case 0 -> bytes;
+                case 1 -> Arrays.copyOf(bytes, random.nextInt(bytes.length));
+                default -> intact.get(all.get(random.nextInt(all.size())));
+              });
+      ArchiveReader.Result read = restore();
+      assertEquals(read.position().index() == entries.size() - 1, read.complete());
+      assertTrue(read.complete() || read.problems().get(0).contains(name), read.toString());
+      reported += read.complete() ? 0 : 1;
+      store.objects().putAll(intact);
+    }
+    assertTrue(reported > 0);
+  }
+}

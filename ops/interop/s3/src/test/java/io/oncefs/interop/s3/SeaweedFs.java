@@ -1,10 +1,12 @@
 package io.oncefs.interop.s3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.oncefs.interop.cluster.Checkout;
 import io.oncefs.interop.cluster.Processes;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +63,25 @@ final class SeaweedFs implements AutoCloseable {
 
   List<String> keys() throws IOException, InterruptedException {
     return KEY.matcher(request("")).results().map(each -> each.group(1)).toList();
+  }
+
+  /** Lists all keys with a prefix. */
+  List<String> keys(String prefix) throws IOException, InterruptedException {
+    List<String> all = new ArrayList<>();
+    for (int before = -1; all.size() > before; ) {
+      before = all.size();
+      String marker = all.isEmpty() ? prefix : all.get(before - 1);
+      String page =
+          request(
+              "",
+              "-G",
+              "-d",
+              "marker=" + URLEncoder.encode(marker, UTF_8),
+              "-d",
+              "prefix=" + URLEncoder.encode(prefix, UTF_8));
+      KEY.matcher(page).results().forEach(each -> all.add(each.group(1)));
+    }
+    return all;
   }
 
   void signal(String name) throws IOException, InterruptedException {

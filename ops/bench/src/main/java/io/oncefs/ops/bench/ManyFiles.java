@@ -1,8 +1,13 @@
 package io.oncefs.ops.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.common.ClusterId;
+import io.oncefs.master.MetadataRestore;
+import io.oncefs.master.archive.ArchiveStore;
 import io.oncefs.master.tables.DurableFiles;
+import io.oncefs.ops.archive.ArchiveConfig;
 import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.bench.measure.Footprint;
 import io.oncefs.ops.bench.measure.Operations;
@@ -16,15 +21,20 @@ import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.http.Route;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
 import io.oncefs.runtime.real.Threads;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +51,8 @@ public final class ManyFiles {
   private static final Duration IDLE_TIME = Duration.ofSeconds(5);
   private static final String TABLES = "tables";
   private static final int OK = 200;
+  private static final int LAG_SAMPLES = 150;
+  private static final Duration LAG_INTERVAL = Duration.ofMillis(70);
 
   private final ProcessCluster cluster;
   private final OnceFs fs;
@@ -184,6 +196,63 @@ public final class ManyFiles {
       throw new IOException("files are missing after a start");
     }
     return figures;
+  }
+
+  /**
+   * Waits until the archive has its first snapshot, and samples its lag while files are created.
+   */
+  public Figures archiveLag() throws IOException, InterruptedException, TimedOut {
+    String http = MasterPorts.http(cluster.masterAddresses().get(cluster.leader()));
+    Await.until(
+        "the archive's snapshot", START_LIMIT, () -> archive(http).path("index").asLong() >= 0);
+    MetadataProbe probe = new MetadataProbe(fs, clock, "/during-archive").start();
+    Sample before = processes.sample();
+    long[] lags = new long[LAG_SAMPLES];
+    for (int i = 0; i < lags.length; i++) {
+      Threads.pause(LAG_INTERVAL);
+      lags[i] = archive(http).path("lagMs").asLong();
+    }
+    Sample after = processes.sample();
+    Duration unused = probe.finish();
+    Arrays.sort(lags);
+    return Figures.ofPause(
+        key("archive-lag"),
+        (double) lags[lags.length / 2],
+        before,
+        after,
+        Map.of("maxMillis", lags[lags.length - 1]));
+  }
+
+  private JsonNode archive(String http) throws IOException, InterruptedException {
+    return admin.get(http, Route.RECOVERY.path()).json().path("archive");
+  }
+
+  /**
+   * Deletes all masters, and measures the time until one is restored from the archive and answers.
+   */
+  public Figures recover(ArchiveConfig archive) throws IOException, InterruptedException, TimedOut {
+    Path first = cluster.data(cluster.master(0));
+    ClusterId id = ClusterId.parse(MetadataRestore.clusterIn(first));
+    for (int i = 0; i < cluster.masterAddresses().size(); i++) {
+      cluster.master(i).kill();
+      DurableFiles.deleteTree(cluster.data(cluster.master(i)));
+    }
+    Sample before = processes.sample();
+    try (ArchiveStore store = archive.open(id)) {
+      MetadataRestore.Restored unused =
+          new MetadataRestore(
+                  id,
+                  MasterPorts.raft(cluster.masterAddresses().get(0)),
+                  0,
+                  false,
+                  new RealHost(new HaltOnFault()))
+              .restore(store, first, read -> {});
+    }
+    cluster.master(0).start();
+    Await.until("the restored master to answer", START_LIMIT, this::isServed);
+    Sample after = processes.sample();
+    return Figures.ofPause(
+        key("recovery"), after.secondsSince(before) * 1e3, before, after, Map.of());
   }
 
   private boolean isServed() throws IOException, InterruptedException {

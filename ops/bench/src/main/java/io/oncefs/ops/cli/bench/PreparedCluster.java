@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.bench;
 import io.oncefs.client.OnceFs;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
+import io.oncefs.ops.archive.ArchiveConfig;
 import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.bench.prepared.Population;
 import io.oncefs.ops.bench.prepared.PreparedEnvironment;
@@ -15,9 +16,11 @@ import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Starts clusters of three masters from a prepared state, and holds the options for them. */
@@ -67,6 +70,25 @@ final class PreparedCluster {
   /** Validates the options before anything is started. */
   void check() throws CommandFailure {
     RangeCheck.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
+  }
+
+  /** Gives the masters of the next cluster an empty archive in a directory. */
+  ArchiveConfig addArchive() throws IOException {
+    Path directory = local.toAbsolutePath().resolve("archive");
+    DurableFiles.deleteTree(directory);
+    Files.createDirectories(directory);
+    ArchiveConfig archive =
+        new ArchiveConfig(directory.toString(), "", "", "", directory.resolve("key").toString(), 0);
+    int unused = archive.addKeyVersion();
+    settings =
+        Stream.concat(
+                settings.stream(),
+                Stream.of(
+                    "oncefs.master.archive=" + directory,
+                    "oncefs.master.archive-key-file=" + archive.keyFile()))
+            .distinct()
+            .toList();
+    return archive;
   }
 
   Duration warmup() {

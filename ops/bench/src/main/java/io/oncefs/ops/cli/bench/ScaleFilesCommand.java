@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.bench;
 
+import io.oncefs.ops.archive.ArchiveConfig;
 import io.oncefs.ops.bench.ManyFiles;
 import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.bench.prepared.Population;
@@ -43,6 +44,11 @@ final class ScaleFilesCommand implements Callable<Integer> {
       description = "Times to kill the leader. Default: ${DEFAULT-VALUE}.")
   private int failovers;
 
+  @Option(
+      names = "--recovery",
+      description = "Measure only the lag of an archive in a directory, and a restore from it.")
+  private boolean recovery;
+
   @Override
   public Integer call() throws Exception {
     times.check();
@@ -52,11 +58,20 @@ final class ScaleFilesCommand implements Callable<Integer> {
     for (int each : files) {
       Population population =
           new Population(each, Population.unusedAddresses(SERVERS), SERVERS, CHUNK_BYTES);
+      ArchiveConfig archive = recovery ? prepared.addArchive() : null;
       prepared.run(
           "files-" + each,
           population,
           report,
-          (cluster, fs, processes) -> measure(new ManyFiles(cluster, fs, population, processes)));
+          (cluster, fs, processes) -> {
+            ManyFiles many = new ManyFiles(cluster, fs, population, processes);
+            if (archive == null) {
+              measure(many);
+            } else {
+              report.add(many.archiveLag());
+              report.add(many.recover(archive));
+            }
+          });
     }
     report.print();
     return 0;

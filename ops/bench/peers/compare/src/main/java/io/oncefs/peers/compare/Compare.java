@@ -75,7 +75,7 @@ public final class Compare implements Callable<Integer> {
       paramLabel = "ROW",
       description =
           "A row such as hdfs.read-cold, or a peer: self, machine, secure, curl, replicated,"
-              + " create, kafka, hdfs, minio or bookkeeper. Default: all.")
+              + " create, archive, kafka, hdfs, minio or bookkeeper. Default: all.")
   private List<String> names = List.of();
 
   /**

@@ -13,6 +13,7 @@ enum Peer {
   REPLICATED("A replicated read", Work.READ_CODED, Work.READ_DEGRADED),
   PLAIN("A plain cold read", Work.READ_ENCRYPTED),
   CREATE("A create", Work.TRANSACTION),
+  ARCHIVE("OnceFS without an archive", Work.CREATE),
   KAFKA("Kafka", Work.APPEND_256, Work.TRANSACTION),
   HDFS("HDFS", Work.WRITE, Work.READ_WARM, Work.READ_COLD, Work.STAT, Work.CREATE, Work.SMALL_FILE),
   MINIO("MinIO", Work.PUT_SMALL, Work.GET_SMALL, Work.PUT_LARGE, Work.GET_LARGE),
@@ -44,7 +45,11 @@ enum Peer {
 
   /** Whether the peer is the cluster of the other rows. */
   boolean isCommonCluster() {
-    return this == SECURE || this == REPLICATED || this == PLAIN || this == CREATE;
+    return this == SECURE
+        || this == REPLICATED
+        || this == PLAIN
+        || this == CREATE
+        || this == ARCHIVE;
   }
 
   /** Returns what the peer does while OnceFS does this work. */

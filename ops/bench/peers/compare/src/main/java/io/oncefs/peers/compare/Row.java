@@ -58,6 +58,7 @@ record Row(Peer peer, Work work) {
   }
 
   String title() {
-    return work.title() + (peer == Peer.SECURE ? ", with TLS" : "");
+    return work.title()
+        + (peer == Peer.SECURE ? ", with TLS" : peer == Peer.ARCHIVE ? ", with an archive" : "");
   }
 }

@@ -4,6 +4,7 @@ import io.oncefs.peers.sides.CurlSide;
 import io.oncefs.peers.sides.MachineSide;
 import io.oncefs.peers.sides.MinioSide;
 import io.oncefs.peers.sides.OnceFsSide;
+import io.oncefs.peers.sides.OnceFsSide.Setup;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,20 +31,22 @@ record Workers(Path modules, Path installation, Path baseline, String minio, Pat
           "java.io", "java.lang", "java.nio", "java.util.zip", "jdk.internal.misc", "sun.nio.ch");
 
   WorkerProcess startOnceFs() throws IOException {
-    return oncefs("oncefs", installation, false);
+    return oncefs("oncefs", installation, Setup.PLAIN);
   }
 
   /** Starts the cluster of a peer that {@link Peer#needsOwnCluster}. */
   WorkerProcess startOnceFsFor(Peer peer) throws IOException {
     return oncefs(
-        "oncefs-" + peer.name().toLowerCase(Locale.ROOT), installation, peer == Peer.SECURE);
+        "oncefs-" + peer.name().toLowerCase(Locale.ROOT),
+        installation,
+        peer == Peer.SECURE ? Setup.SECURE : peer == Peer.ARCHIVE ? Setup.ARCHIVE : Setup.PLAIN);
   }
 
   WorkerProcess start(Peer peer) throws IOException {
     String name = peer.name().toLowerCase(Locale.ROOT);
     return switch (peer) {
-      case SELF -> oncefs(name, baseline, false);
-      case SECURE, REPLICATED, PLAIN, CREATE ->
+      case SELF -> oncefs(name, baseline, Setup.PLAIN);
+      case SECURE, REPLICATED, PLAIN, CREATE, ARCHIVE ->
           throw new IllegalArgumentException(peer + " has no worker of its own");
       case CURL -> start(name, classPath(installation), CurlSide.class.getName());
       case MACHINE -> start(name, classPath(installation), MachineSide.class.getName());
@@ -54,13 +57,8 @@ record Workers(Path modules, Path installation, Path baseline, String minio, Pat
     };
   }
 
-  private WorkerProcess oncefs(String name, Path home, boolean secure) throws IOException {
-    return start(
-        name,
-        classPath(home),
-        OnceFsSide.class.getName(),
-        home.toString(),
-        Boolean.toString(secure));
+  private WorkerProcess oncefs(String name, Path home, Setup setup) throws IOException {
+    return start(name, classPath(home), OnceFsSide.class.getName(), home.toString(), setup.name());
   }
 
   private String classPath(Path home) {

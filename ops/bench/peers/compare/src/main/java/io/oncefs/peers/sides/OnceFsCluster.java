@@ -97,6 +97,20 @@ final class OnceFsCluster {
         "--endpoint=http://127.0.0.1:" + port);
   }
 
+  /** Restarts the masters with an archive in the {@link Bucket} on this loopback port. */
+  void addArchive(int port, String credentials) throws Exception {
+    Files.writeString(home.resolve("archive-credentials"), credentials);
+    Files.writeString(
+        new DeploymentHome(home).configuration(),
+        String.format(
+            "%noncefs.master { archive = \"s3://%s\", archive-endpoint = \"http://127.0.0.1:%d\""
+                + " }%n",
+            Bucket.NAME, port),
+        StandardOpenOption.APPEND);
+    run("metadata", "archive-key");
+    run("rolling-restart", "--dir=" + home);
+  }
+
   void addKey(String name) throws Exception {
     run("key", "create", name);
   }

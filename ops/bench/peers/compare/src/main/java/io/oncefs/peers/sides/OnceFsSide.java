@@ -42,27 +42,38 @@ public final class OnceFsSide implements Side {
   private final Path directory;
   private final Servers commands;
   private final OnceFsCluster cluster;
-  private final boolean secure;
+  private final Setup setup;
   private @Nullable OnceFs client;
   private @Nullable S3Objects gateway;
   private @Nullable Bucket bucket;
   private int opened;
 
-  private OnceFsSide(Path directory, Path installation, boolean secure) {
+  /** How the cluster differs from the default. */
+  public enum Setup {
+    PLAIN,
+    SECURE,
+    ARCHIVE
+  }
+
+  private OnceFsSide(Path directory, Path installation, Setup setup) {
     this.directory = directory;
     this.commands = new Servers(directory);
     this.cluster = new OnceFsCluster(commands, installation, directory.resolve("cluster"));
-    this.secure = secure;
+    this.setup = setup;
   }
 
-  /** Takes the data directory, the installation, and whether to use TLS. */
+  /** Takes the data directory, the installation, and the setup. */
   public static void main(String[] args) {
-    Worker.serve(new OnceFsSide(Path.of(args[0]), Path.of(args[1]), Boolean.parseBoolean(args[2])));
+    Worker.serve(new OnceFsSide(Path.of(args[0]), Path.of(args[1]), Setup.valueOf(args[2])));
   }
 
   @Override
   public void start() throws Exception {
-    client = cluster.start(secure);
+    client = cluster.start(setup == Setup.SECURE);
+    if (setup == Setup.ARCHIVE) {
+      bucket = Bucket.start(commands, directory);
+      cluster.addArchive(bucket.portFor(Work.CREATE), bucket.credentials("archive"));
+    }
   }
 
   private OnceFs fs() {

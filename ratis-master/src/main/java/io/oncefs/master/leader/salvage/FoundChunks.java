@@ -174,7 +174,7 @@ final class FoundChunks {
             environment.views().read(rows -> new Registry(rows).locate(replica)).destination(),
             new ChunkRequest.Inspect(chunk.id),
             TIMEOUT_NANOS,
-            CallListener.of(onReply::accept, (failure, detail) -> onReply.accept(null)));
+            CallListener.of(onReply, (failure, detail) -> onReply.accept(null)));
   }
 
   private void onInspected(Found chunk, Replica replica, @Nullable ChunkReply reply) {

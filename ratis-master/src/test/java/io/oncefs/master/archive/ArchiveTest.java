@@ -191,8 +191,11 @@ class ArchiveTest {
         names(ArchiveNames.PARTS).stream()
             .map(ArchiveNames.Snapshot::parse)
             .allMatch(kept::contains));
-    assertEquals(
-        kept.get(1).index(), ArchiveNames.Piece.parse(names(ArchiveNames.PIECES).get(0)).last(), 3);
+    assertTrue(
+        Math.abs(
+                kept.get(1).index()
+                    - ArchiveNames.Piece.parse(names(ArchiveNames.PIECES).get(0)).last())
+            <= 3);
 
     store.objects().remove(kept.get(0).part(0));
     ArchiveReader.Result read = restore();

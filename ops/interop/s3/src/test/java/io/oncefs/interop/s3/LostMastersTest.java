@@ -181,7 +181,7 @@ class LostMastersTest {
       oncefs(0, "mkdir /rehearsed" + config);
       assertTrue(
           oncefs(10, "metadata report --wait 3s" + config).contains("the replicas of 3 stores"));
-      assertTrue(oncefs(5, "metadata confirm --yes" + config).contains("rehearsal"));
+      assertTrue(oncefs(2, "metadata confirm --yes" + config).contains("rehearsal"));
       assertTrue(
           store.keys("masters/").stream().allMatch(each -> each.contains("/0000000000000000-")));
     } finally {

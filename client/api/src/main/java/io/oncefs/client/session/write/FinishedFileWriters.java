@@ -89,8 +89,11 @@ public final class FinishedFileWriters {
   }
 
   private void retry(String problem) {
-    if (context.now() + PAUSE_NANOS < deadlineNanos) {
+    long leftNanos = deadlineNanos - context.now();
+    if (leftNanos > PAUSE_NANOS) {
       context.loop().after(PAUSE_NANOS, this::locate);
+    } else if (leftNanos > 0) {
+      context.loop().after(leftNanos, () -> retry(problem));
     } else {
       context.fail(
           row,

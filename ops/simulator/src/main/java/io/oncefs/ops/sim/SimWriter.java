@@ -163,7 +163,9 @@ final class SimWriter {
     opening = true;
     CompletableFuture<AppendSession> opened =
         named
-            ? client.session().appender(file, "writer-" + number, workload.namedWriterSettings())
+            ? client
+                .session()
+                .appender(file, "writer-" + number, workload.namedWriterSettings(number))
             : client.session().appender(file, RANDOM_ID_SETTINGS);
     on(
         opened,

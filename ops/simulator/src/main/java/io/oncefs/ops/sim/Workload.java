@@ -48,11 +48,14 @@ public enum Workload {
       return 4 * super.faultGapNanos(kinds, harsh);
     }
   },
-  /** Named writers that time out after 1.5 seconds and then resolve their appends. */
+  /**
+   * Named writers that time out after 1.5 seconds, and then resolve their appends. One of them even
+   * gives up on an append that is merely slow.
+   */
   IMPATIENT(1, 3, 2, 1, 1_000, 6, 100, 40) {
     @Override
-    WriterSettings namedWriterSettings() {
-      return SimClient.WRITER_SETTINGS.withDelivery(1_500_000_000L);
+    WriterSettings namedWriterSettings(int writer) {
+      return SimClient.WRITER_SETTINGS.withDelivery(writer == 1 ? 7_000_000L : 1_500_000_000L);
     }
   },
   /** Other files are deleted during appends, and then restored. */
@@ -181,8 +184,8 @@ public enum Workload {
     return compareTo(EDITS) < 0;
   }
 
-  /** Returns the settings of named writers. */
-  WriterSettings namedWriterSettings() {
+  /** Returns the settings of a named writer. */
+  WriterSettings namedWriterSettings(int writer) {
     return SimClient.WRITER_SETTINGS;
   }
 

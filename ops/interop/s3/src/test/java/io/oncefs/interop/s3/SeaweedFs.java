@@ -56,9 +56,13 @@ final class SeaweedFs implements AutoCloseable {
 
   /** Sends a request with curl. */
   String request(String key, String... options) throws IOException, InterruptedException {
+    return curl(key.isEmpty() ? "" : "/" + key, options);
+  }
+
+  private static String curl(String path, String... options)
+      throws IOException, InterruptedException {
     return Processes.run(
-        script(List.of("curl", PORT, "/" + BUCKET + (key.isEmpty() ? "" : "/" + key)), options),
-        Duration.ofMinutes(1));
+        script(List.of("curl", PORT, "/" + BUCKET + path), options), Duration.ofMinutes(1));
   }
 
   List<String> keys() throws IOException, InterruptedException {
@@ -71,15 +75,12 @@ final class SeaweedFs implements AutoCloseable {
     for (int before = -1; all.size() > before; ) {
       before = all.size();
       String marker = all.isEmpty() ? prefix : all.get(before - 1);
-      String page =
-          request(
-              "",
-              "-G",
-              "-d",
-              "marker=" + URLEncoder.encode(marker, UTF_8),
-              "-d",
-              "prefix=" + URLEncoder.encode(prefix, UTF_8));
-      KEY.matcher(page).results().forEach(each -> all.add(each.group(1)));
+      String page = curl("?marker=" + URLEncoder.encode(marker, UTF_8));
+      KEY.matcher(page)
+          .results()
+          .map(each -> each.group(1))
+          .filter(each -> each.startsWith(prefix))
+          .forEach(all::add);
     }
     return all;
   }

@@ -187,7 +187,7 @@ class LostMastersTest {
     } finally {
       oncefs(0, "stop --dir " + rehearsal);
     }
-    oncefs(0, "rm -r /full /hung");
+    oncefs(0, "rm -r --yes /full /hung");
   }
 
   /** In every other round the bucket stops first, so that several seconds of the log are lost. */

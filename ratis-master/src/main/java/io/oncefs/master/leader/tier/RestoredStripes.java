@@ -52,6 +52,7 @@ final class RestoredStripes {
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final TierContext context;
+  private final Consumer<ChunkId> checkImage;
   private final Map<ChunkId, Map<ImageId, Found>> byChunk = new HashMap<>();
   private final Deque<Found> toVisit = new ArrayDeque<>();
   private final Map<ChunkId, Replica> recalled = new HashMap<>();
@@ -81,8 +82,9 @@ final class RestoredStripes {
     }
   }
 
-  RestoredStripes(TierContext context) {
+  RestoredStripes(TierContext context, Consumer<ChunkId> checkImage) {
     this.context = context;
+    this.checkImage = checkImage;
   }
 
   /**
@@ -179,7 +181,7 @@ final class RestoredStripes {
                             .includes(stripe.sample.framed() ? FeatureLevel.V9 : FeatureLevel.V6)
                         && !new TierIndex(rows).hasIntactImage(chunk.id()));
     stripe.spare &= !wanted;
-    if (!wanted && !stripe.spare && stripe.hasEnough() && stripe.sample.framed()) {
+    if (!wanted && !stripe.spare && stripe.hasEnough()) {
       verifyOther(stripe, chunk);
     }
     List<ServerRow> live = wanted && stripe.hasEnough() ? context.liveServers() : List.of();
@@ -211,7 +213,8 @@ final class RestoredStripes {
   }
 
   /**
-   * The key of a stripe may be retired only if the lost masters have left the chunk's own image.
+   * The lost masters may have deleted the chunk's own image. The stripe is then needed, and so is
+   * its key.
    */
   private void verifyOther(Found stripe, ChunkRow chunk) {
     ImageLocation other = context.read(rows -> new ChunkIndex(rows).locateImage(chunk));
@@ -222,8 +225,11 @@ final class RestoredStripes {
           live.get(0),
           new ChunkRequest.VerifyImage(other),
           reply -> {
+            busy.remove(chunk.id());
             stripe.spare = reply instanceof ChunkReply.Done;
-            end(stripe, reply);
+            if (TierContext.isRefused(reply, Code.CORRUPT)) {
+              checkImage.accept(chunk.id());
+            }
           });
     }
   }

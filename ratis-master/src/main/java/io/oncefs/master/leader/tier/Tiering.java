@@ -93,7 +93,7 @@ public final class Tiering {
             mover,
             new TailRetirement(context, environment.seal(), environment.openTail()));
     this.undefinedTiers = new UndefinedTiers(context);
-    this.restoredStripes = new RestoredStripes(context);
+    this.restoredStripes = new RestoredStripes(context, chunk -> mover.add(chunk, true));
   }
 
   /** Ends the period. Work in progress has no further effect. */

@@ -406,7 +406,8 @@ class AdminPagesTest {
   void theRouteTableListsExactlyWhatIsServed() {
     assertEquals(paths(Route.Kind.PAGE), AdminPages.of((NodeView) master).keySet());
 
-    assertEquals(paths(Route.Kind.MASTER_ACTION), RaftActions.of(master).keySet());
+    assertEquals(
+        paths(Route.Kind.MASTER_ACTION, Route.Kind.ACTION), AdminPages.actions(master).keySet());
   }
 
   private static Set<String> paths(Route.Kind... kinds) {

@@ -330,8 +330,8 @@ tests:
   - name: ArchiveBehind
     interval: 1m
     input_series:
-      - series: 'oncefs_master_archive_lag_ms{cluster="prod",job="oncefs-master",instance="m1"}'
-        values: 900x10 90000x30
+      - series: 'oncefs_master_archive_lag_seconds{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x10 90x30
     alert_rule_test:
       - {alertname: OnceFSArchiveBehind, eval_time: 9m, exp_alerts: []}
       - alertname: OnceFSArchiveBehind

@@ -164,7 +164,7 @@ groups:
           runbook: ops/docs/monitoring.md#oncefskeyunavailable
 
       - alert: OnceFSArchiveBehind
-        expr: max by (cluster) (oncefs_master_archive_lag_ms) > 60000
+        expr: max by (cluster) (oncefs_master_archive_lag_seconds) > 60
         for: 5m
         labels:
           severity: warning

@@ -75,7 +75,7 @@ final class StatusGauges {
     gauge(metrics, status, "mirror-lag-seconds", each -> each.mirrors().lagMillis() / 1_000);
     gauge(metrics, status, "mirror-skipped-bytes", each -> each.mirrors().skippedBytes());
     gauge(metrics, status, "mirror-skipped-entries", each -> each.mirrors().skippedEntries());
-    gauge(metrics, status, "archive-lag-ms", each -> each.archive().lagMillis());
+    gauge(metrics, status, "archive-lag-seconds", each -> each.archive().lagMillis() / 1_000);
     gauge(metrics, status, "salvaging", each -> flag(each.salvage().holdsFiles()));
     gauge(metrics, status, "trashed", each -> each.counts().trashed());
     gauge(metrics, status, "copies-arriving", each -> each.counts().arrivingCopies());

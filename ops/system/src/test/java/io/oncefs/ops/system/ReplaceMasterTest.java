@@ -184,7 +184,7 @@ class ReplaceMasterTest {
     Files.createDirectory(disk.resolve("lost+found"));
     Files.createSymbolicLink(data(2), disk);
     CommandResult restored = ok(restore);
-    assertTrue(restored.err().contains("Later changes, such as"), restored.toString());
+    assertTrue(restored.err().contains("Any later changes, such as"), restored.toString());
     assertTrue(ok("ls", "/", "--config", configuration()).out().contains("kept"));
     CommandResult health = CommandResult.run("cluster", "health", "--config", configuration());
     Path away = Files.move(data(0), directory.resolve("away"));

@@ -83,7 +83,7 @@ public final class Salvager implements LostChunks {
    * The parts of the master that the salvage uses.
    *
    * @param unlisted returns the chunkservers that have yet to list their replicas
-   * @param listAgain has them all listed anew
+   * @param listAgain has them all listed again
    * @param awaitedTiers says why the tiers may still hold an unknown chunk, or returns an empty
    *     string
    * @param seal seals a chunk, and says whether it was sealed within a few seconds

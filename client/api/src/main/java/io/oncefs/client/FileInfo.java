@@ -116,4 +116,13 @@ public record FileInfo(
   public String name() {
     return path.substring(path.lastIndexOf('/') + 1);
   }
+
+  /**
+   * Returns the id that the file has on every site: its own {@link #id} or, for a mirror's copy,
+   * that of the file that it was first copied from. Together with the {@link #revisions}, it
+   * identifies the file's bytes across a failover.
+   */
+  public long originalId() {
+    return revisions.originalId(id);
+  }
 }

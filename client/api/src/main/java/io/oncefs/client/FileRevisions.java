@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
  * Tells whether the bytes of a file are still the ones that a program has seen.
  *
  * <p>A file begins in revision 0. A new revision begins at its end when it is truncated, and when
- * it first grows after a restore of the masters. A file's {@linkplain FileInfo#id id}, a length and
- * the revision {@linkplain #at at} that length identify all bytes before that length. So store the
- * revision with an offset, and compare it before you continue there.
+ * it first grows after a restore of the masters or the promotion of a mirror. A file's {@linkplain
+ * FileInfo#originalId original id}, a length and the revision {@linkplain #at at} that length
+ * identify all bytes before that length. So store the revision with an offset, and compare it
+ * before you continue there.
  *
  * <p>Below feature level 9, no new revision begins. A file remembers 16 revisions. The bytes of
  * older ones then count as changed.
@@ -28,6 +29,10 @@ public final class FileRevisions {
     return revisions.equals(Revisions.NONE) ? NONE : new FileRevisions(revisions);
   }
 
+  long originalId(long id) {
+    return revisions.origin() != 0 ? revisions.origin() : id;
+  }
+
   /** Returns the revision of the last byte before a length; 0 for the length 0. */
   public long at(long length) {
     return revisions.at(length).number();
@@ -40,7 +45,8 @@ public final class FileRevisions {
 
   /**
    * Returns whether bytes that are appended from now on may begin a new revision, because the
-   * masters were restored. To learn their revision, look the file up again after the append.
+   * masters were restored or the file is a mirror's copy. To learn their revision, look the file up
+   * again after the append.
    */
   public boolean pending() {
     return revisions.pending();

@@ -78,6 +78,11 @@ public record FileStatus(
         Access.WRITABLE);
   }
 
+  /** See {@link Revisions#originalId}. */
+  public long originalId() {
+    return revisions.originalId(file);
+  }
+
   public FileStatus with(Revisions newRevisions) {
     return newRevisions.equals(revisions)
         ? this

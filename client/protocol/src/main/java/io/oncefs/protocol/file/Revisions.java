@@ -1,5 +1,6 @@
 package io.oncefs.protocol.file;
 
+import io.oncefs.common.FileId;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,9 +16,11 @@ import java.util.List;
  * @param entries ascending in both number and start. A revision is left out if a later one began at
  *     or below its start.
  * @param pending whether a restore has happened since the last entry, so that further bytes may
- *     begin a new revision
+ *     begin a new revision. That is also so for a mirror's copy, from its promotion on.
+ * @param origin for a mirror's copy, the id of the file that it was first copied from, which takes
+ *     the place of its own id in identifying bytes; otherwise 0
  */
-public record Revisions(List<Entry> entries, boolean pending) {
+public record Revisions(List<Entry> entries, boolean pending, long origin) {
   public static final Revisions NONE = new Revisions(List.of(), false);
 
   /** Beyond this many entries, the two oldest are merged, which can only make a reader fail. */
@@ -30,6 +33,35 @@ public record Revisions(List<Entry> entries, boolean pending) {
 
   public Revisions {
     entries = List.copyOf(entries);
+  }
+
+  /** Creates the revisions of a file that is no copy. */
+  public Revisions(List<Entry> entries, boolean pending) {
+    this(entries, pending, 0);
+  }
+
+  /** Returns the id that identifies the bytes of the file with these revisions. */
+  public long originalId(FileId file) {
+    return origin != 0 ? origin : file.value();
+  }
+
+  /** Returns the revisions that a mirror gives to the copy of the file with these revisions. */
+  public Revisions forCopyOf(FileId file) {
+    return new Revisions(entries, true, originalId(file));
+  }
+
+  /**
+   * Returns for how many of their first bytes two files with the same original id are known to be
+   * equal.
+   *
+   * @param max a length that both have
+   */
+  public long sharedWith(Revisions other, long max) {
+    long length = max;
+    while (length > 0 && at(length).number() != other.at(length).number()) {
+      length = Math.max(at(length).start(), other.at(length).start());
+    }
+    return length;
   }
 
   /** Returns the revision of the last byte before a length, or revision 0 if there is no byte. */
@@ -55,6 +87,6 @@ public record Revisions(List<Entry> entries, boolean pending) {
       Entry oldest = remaining.remove(0);
       remaining.set(0, new Entry(remaining.get(0).number(), oldest.start()));
     }
-    return new Revisions(remaining, false);
+    return new Revisions(remaining, false, origin);
   }
 }

@@ -98,7 +98,8 @@ final class FileCodec {
   }
 
   static RevisionsProto write(Revisions revisions) {
-    RevisionsProto.Builder message = RevisionsProto.newBuilder().setPending(revisions.pending());
+    RevisionsProto.Builder message =
+        RevisionsProto.newBuilder().setPending(revisions.pending()).setOrigin(revisions.origin());
     for (Revisions.Entry each : revisions.entries()) {
       message.addEntriesBuilder().setNumber(each.number()).setStart(each.start());
     }
@@ -106,7 +107,7 @@ final class FileCodec {
   }
 
   static Revisions read(RevisionsProto revisions) {
-    if (revisions.getEntriesCount() == 0 && !revisions.getPending()) {
+    if (revisions.getEntriesCount() == 0 && !revisions.getPending() && revisions.getOrigin() == 0) {
       return Revisions.NONE;
     }
     return new Revisions(
@@ -119,7 +120,8 @@ final class FileCodec {
                 new Revisions.Entry(
                     FieldChecks.notNegative("revision.number", each.getNumber()),
                     FieldChecks.notNegative("revision.start", each.getStart()))),
-        revisions.getPending());
+        revisions.getPending(),
+        FieldChecks.notNegative("revisions.origin", revisions.getOrigin()));
   }
 
   static FileAccessProto write(Access access) {

@@ -246,7 +246,8 @@ public final class FileRowCodecs {
   }
 
   static Parts.Revisions writeRevisions(Revisions revisions) {
-    Parts.Revisions.Builder to = Parts.Revisions.newBuilder().setPending(revisions.pending());
+    Parts.Revisions.Builder to =
+        Parts.Revisions.newBuilder().setPending(revisions.pending()).setOrigin(revisions.origin());
     for (Revisions.Entry each : revisions.entries()) {
       to.addEntriesBuilder().setNumber(each.number()).setStart(each.start());
     }
@@ -258,7 +259,8 @@ public final class FileRowCodecs {
         from.getEntriesList().stream()
             .map(each -> new Revisions.Entry(each.getNumber(), each.getStart()))
             .toList(),
-        from.getPending());
+        from.getPending(),
+        from.getOrigin());
   }
 
   static String write(Access access) {

@@ -59,7 +59,8 @@ final class FeedClient {
                         Duration.ofMillis(each.retention().maxAgeMillis()),
                         each.retention().maxBytes()),
                     each.events(),
-                    each.bytes()))
+                    each.bytes(),
+                    each.mirrored()))
         .sorted(Comparator.comparing(FeedInfo::path))
         .toList();
   }

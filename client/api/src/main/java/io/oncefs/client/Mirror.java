@@ -48,6 +48,16 @@ public final class Mirror implements AutoCloseable {
     ExceptionMapper.await(ended.thenApply(promoted -> true));
   }
 
+  /** Returns how many bytes of file content this process has read from the source. */
+  public long copiedBytes() {
+    return process.copiedBytes();
+  }
+
+  /** Returns whether it has ended, so that {@link #awaitPromotion} does not wait. */
+  boolean hasEnded() {
+    return ended.isDone();
+  }
+
   /**
    * Stops this process. The target stays a read-only mirror, and another process can continue it.
    */

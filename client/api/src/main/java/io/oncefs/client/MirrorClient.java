@@ -9,10 +9,13 @@ import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.SourceCluster;
 import io.oncefs.runtime.Host;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts, lists and promotes the mirrors into a cluster. */
 final class MirrorClient {
@@ -26,52 +29,78 @@ final class MirrorClient {
 
   Mirror start(ClusterSession source, String sourcePath, String path, MirrorOptions options)
       throws OnceFsException {
+    return new Mirror(settings(sourcePath, path, options), host, source, session);
+  }
+
+  static MirrorSettings settings(String sourcePath, String path, MirrorOptions options)
+      throws OnceFsException {
     long bytesPerSecond = options.bytesPerSecond();
     if (bytesPerSecond < 0) {
       throw new InvalidArgument("the bandwidth must not be negative: " + bytesPerSecond);
     }
-    return new Mirror(
-        new MirrorSettings(
-            TextChecks.path(sourcePath), TextChecks.path(path), bytesPerSecond, options.failback()),
+    return new MirrorSettings(
+        TextChecks.path(sourcePath), TextChecks.path(path), bytesPerSecond, options.failback());
+  }
+
+  MirrorPair pair(
+      OnceFs target, OnceFs source, ClusterSession sourceSession, String sourcePath, String path)
+      throws OnceFsException {
+    return new MirrorPair(
+        settings(sourcePath, path, MirrorOptions.DEFAULT),
         host,
         source,
+        sourceSession,
+        target,
         session);
   }
 
   List<MirrorInfo> list() throws OnceFsException {
+    List<MirrorInfo> all = new ArrayList<>();
+    for (MirrorStatus each : statuses("")) {
+      all.add(info(each.isComplete() ? each : status(each.path()).orElse(each)));
+    }
+    return all.stream().sorted(Comparator.comparing(MirrorInfo::path)).toList();
+  }
+
+  Optional<MirrorStatus> status(String path) throws OnceFsException {
+    return statuses(path).stream().findFirst();
+  }
+
+  private List<MirrorStatus> statuses(String path) throws OnceFsException {
     return ExceptionMapper.await(
-            session.ask(new MasterRequest.ListMirrors(""), MasterReply.Mirrors.class))
-        .mirrors()
-        .stream()
-        .map(
-            each ->
-                each.silentMillis() == MirrorStatus.UNKNOWN
-                    ? each.silentFor(host.clock().wallMillis() - each.heartbeatMillis())
-                    : each)
-        .map(
-            each ->
-                new MirrorInfo(
-                    each.path(),
-                    each.source(),
-                    MirrorInfo.State.valueOf(each.activity().name()),
-                    Instant.ofEpochMilli(each.heartbeatMillis()),
-                    Instant.ofEpochMilli(each.currentMillis()),
-                    each.skippedBytes(),
-                    each.skippedEntries(),
-                    each.problem(),
-                    each.isComplete()))
-        .sorted(Comparator.comparing(MirrorInfo::path))
-        .toList();
+            session.ask(new MasterRequest.ListMirrors(path), MasterReply.Mirrors.class))
+        .mirrors();
+  }
+
+  MirrorInfo info(MirrorStatus stored) {
+    MirrorStatus status =
+        stored.silentMillis() == MirrorStatus.UNKNOWN
+            ? stored.silentFor(host.clock().wallMillis() - stored.heartbeatMillis())
+            : stored;
+    SourceCluster cluster = status.details().cluster();
+    return new MirrorInfo(
+        status.path(),
+        status.source(),
+        MirrorInfo.State.valueOf(status.activity().name()),
+        Instant.ofEpochMilli(status.heartbeatMillis()),
+        Instant.ofEpochMilli(status.currentMillis()),
+        status.skippedBytes(),
+        status.skippedEntries(),
+        status.problem(),
+        status.isComplete(),
+        cluster == null ? "" : cluster.masters(),
+        status.details().diverged(),
+        status.details().incomplete());
   }
 
   void promote(String path, boolean force) throws OnceFsException {
     String checked = TextChecks.path(path);
     boolean running =
-        ExceptionMapper.await(
-                session.ask(new MasterRequest.ListMirrors(checked), MasterReply.Mirrors.class))
-            .mirrors()
-            .stream()
-            .anyMatch(each -> each.phase() != MirrorStatus.Phase.PROMOTED);
+        statuses(checked).stream()
+            .anyMatch(
+                each ->
+                    each.phase() != MirrorStatus.Phase.PROMOTED
+                        && !each.details().stage().isSource());
     ExceptionMapper.await(
         session.change(
             id -> new MirrorChange(id, checked, 0, List.of(new MirrorStep.Promote(force))),

@@ -1,6 +1,7 @@
 package io.oncefs.client;
 
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The state of a mirror, as its target cluster records it. Times are the wall clock of that
@@ -17,6 +18,12 @@ import java.time.Instant;
  * @param problem why it cannot continue; empty if no problem was reported
  * @param complete whether its first copy, and that of everything that was moved into the tree, is
  *     complete, so that it can be promoted without force
+ * @param sourceMasters the masters of the source cluster, as its process has named them; empty
+ *     below feature level 9
+ * @param diverged the directory with the data that a reversal or a forced promotion has set aside;
+ *     empty if there is none
+ * @param incomplete the first 100 files and directories that are not copied completely, if they are
+ *     known
  */
 public record MirrorInfo(
     String path,
@@ -27,7 +34,41 @@ public record MirrorInfo(
     long skippedBytes,
     long skippedEntries,
     String problem,
-    boolean complete) {
+    boolean complete,
+    String sourceMasters,
+    String diverged,
+    List<String> incomplete) {
+
+  /** Copies the list. */
+  public MirrorInfo {
+    incomplete = List.copyOf(incomplete);
+  }
+
+  /** Creates the state of a mirror without the details of feature level 9. */
+  public MirrorInfo(
+      String path,
+      String source,
+      State state,
+      Instant lastHeartbeat,
+      Instant currentAsOf,
+      long skippedBytes,
+      long skippedEntries,
+      String problem,
+      boolean complete) {
+    this(
+        path,
+        source,
+        state,
+        lastHeartbeat,
+        currentAsOf,
+        skippedBytes,
+        skippedEntries,
+        problem,
+        complete,
+        "",
+        "",
+        List.of());
+  }
 
   /** Creates the state of a mirror that is complete unless it is copying. */
   public MirrorInfo(
@@ -64,6 +105,11 @@ public record MirrorInfo(
     /** Its process has reported a {@link MirrorInfo#problem}, and may have ended because of it. */
     FAILING,
     /** No process has reported for 30 seconds. */
-    STOPPED
+    STOPPED,
+    /**
+     * The tree was the source, and is read-only for a {@linkplain MirrorPair#switchover
+     * switchover}.
+     */
+    SWITCHING
   }
 }

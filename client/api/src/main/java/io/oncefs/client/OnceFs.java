@@ -804,6 +804,15 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Returns the operations that need both sites of a mirror: a switchover, a reversal and a
+   * comparison. The arguments are those of {@link #mirrorFrom}. No server is contacted yet.
+   */
+  public MirrorPair mirrorPair(OnceFs source, String sourcePath, String path)
+      throws OnceFsException {
+    return mirrors.pair(this, source, source.session, sourcePath, path);
+  }
+
+  /**
    * Lists the mirrors into this cluster, sorted by path.
    *
    * @throws PermissionDenied if the caller is not an administrator

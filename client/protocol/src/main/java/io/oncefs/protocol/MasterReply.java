@@ -306,8 +306,13 @@ public sealed interface MasterReply {
     }
   }
 
-  /** A directory that has a change feed, with the events that are kept now. */
-  record FeedEntry(String path, FileProperties.Retention retention, long events, long bytes) {}
+  /**
+   * A directory that has a change feed, with the events that are kept now.
+   *
+   * @param mirrored whether a mirror has used it
+   */
+  record FeedEntry(
+      String path, FileProperties.Retention retention, long events, long bytes, boolean mirrored) {}
 
   /** Answers {@code ListMirrors}. */
   record Mirrors(List<MirrorStatus> mirrors) implements MasterReply {

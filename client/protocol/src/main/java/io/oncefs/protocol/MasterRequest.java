@@ -502,9 +502,16 @@ public sealed interface MasterRequest {
    *
    * @param sources the files whose copies to find; empty for a page of the active copies
    * @param startAfter the id of the last source of the previous page; 0 for the first page
+   * @param settledToo whether a page has all copies, and not only the active ones
    */
   @SentBy(ADMIN)
-  record ListCopies(String path, List<FileId> sources, long startAfter) implements Query {
+  record ListCopies(String path, List<FileId> sources, long startAfter, boolean settledToo)
+      implements Query {
+    /** Reads the copies of some files, or a page of the active copies. */
+    public ListCopies(String path, List<FileId> sources, long startAfter) {
+      this(path, sources, startAfter, false);
+    }
+
     public ListCopies {
       sources = List.copyOf(sources);
     }

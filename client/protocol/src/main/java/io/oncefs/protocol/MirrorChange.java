@@ -21,8 +21,6 @@ public record MirrorChange(RequestId request, String path, long session, List<Mi
 
   @Override
   public FeatureLevel level() {
-    return steps.stream().anyMatch(MirrorStep.ForgetNames.class::isInstance)
-        ? FeatureLevel.V9
-        : FeatureLevel.V8;
+    return steps.stream().anyMatch(MirrorStep::needsLevel9) ? FeatureLevel.V9 : FeatureLevel.V8;
   }
 }

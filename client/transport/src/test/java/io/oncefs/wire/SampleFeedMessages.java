@@ -42,6 +42,7 @@ final class SampleFeedMessages {
             true,
             LISTING),
         new MasterReply.FeedPage(List.of(), POSITION, false, null),
-        new MasterReply.Feeds(List.of(new MasterReply.FeedEntry("/logs", RETENTION, 19, 20))));
+        new MasterReply.Feeds(
+            List.of(new MasterReply.FeedEntry("/logs", RETENTION, 19, 20, true))));
   }
 }

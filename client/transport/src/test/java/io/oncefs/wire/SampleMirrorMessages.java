@@ -1,6 +1,7 @@
 package io.oncefs.wire;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.ClusterId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Slice;
@@ -8,6 +9,7 @@ import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -19,12 +21,17 @@ import io.oncefs.protocol.feed.FeedPosition;
 import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.file.EntryState;
 import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.file.Revisions;
 import io.oncefs.protocol.mirror.MirrorCopy;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.SourceCluster;
+import io.oncefs.protocol.mirror.SwitchStage;
+import io.oncefs.protocol.mirror.SwitchStep;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.List;
@@ -36,14 +43,25 @@ final class SampleMirrorMessages {
   private static final FileId FILE = new FileId(7);
   private static final FileOptions OPTIONS = new FileOptions(3, 2, 1 << 20);
   private static final List<NamedCommit> NAMES =
-      List.of(new NamedCommit("job", 8, List.of(5L, 7L)));
+      List.of(new NamedCommit("job", 8, List.of(5L, 7L), "alice"));
+  private static final FileProperties.Policy POLICY =
+      new FileProperties.Policy("archive", 38, true, "logs");
+  private static final EntryState.CopyOf COPY_OF = new EntryState.CopyOf(39, FILE);
   private static final EntryState STATE =
       new EntryState(
           OPTIONS,
           new Permission("alice", "staff", 9),
           List.of(new Attribute("a", Slice.of(new byte[] {1}))),
           new Retention(10, 11),
-          new User("bob", List.of("staff"), false, false));
+          new User("bob", List.of("staff"), false, false),
+          new EntryState.Extras(
+              new FileProperties.Quota(32, 33),
+              POLICY,
+              new EntryState.InSnapshot(FileProperties.Saved.NONE, "/logs", 34, POLICY),
+              COPY_OF));
+  private static final SourceCluster CLUSTER =
+      new SourceCluster(new ClusterId(new Id128(35, 36)), "east:9640", 9);
+  private static final SwitchStep.Peer PEER = new SwitchStep.Peer(CLUSTER, "/logs", 37);
 
   private SampleMirrorMessages() {}
 
@@ -81,12 +99,30 @@ final class SampleMirrorMessages {
             new MirrorStep.Begin(NAMES, PROGRESS),
             new MirrorStep.SetNames(NAMES),
             new MirrorStep.ForgetNames(POSITION, List.of("job")),
+            new MirrorStep.Attach(1, "/logs", POSITION, false, CLUSTER),
+            new MirrorStep.Heartbeat(2, "problem"),
+            new MirrorStep.Activate(FILE, OPTIONS, COPY_OF),
+            new MirrorStep.Inherit(
+                FILE,
+                FileLayout.Truncations.NONE.then(40),
+                new Revisions(List.of(new Revisions.Entry(1, 40)), true, 41)),
+            new MirrorStep.Reuse(FILE, 42),
+            new MirrorStep.Postpone(FILE),
+            new MirrorStep.Release(FILE),
+            new MirrorStep.SetRules(
+                "/bucket", true, "cors", List.of(STATE.permission()), STATE.attributes()),
+            new SwitchStep.Freeze(PEER),
+            new SwitchStep.Thaw(),
+            new SwitchStep.Adopt(FILE, new FileId(43), 44, 45),
+            new SwitchStep.HandOver(POSITION),
+            new SwitchStep.Follow(),
+            new SwitchStep.Reverse(PEER, POSITION),
             new MirrorStep.Promote(false));
     return List.of(
         new MirrorChange(new RequestId(new Id128(1, 2), 3), "/copy", -18, steps),
         new MasterRequest.ReadFeed("/logs", POSITION, null, 1, 0, true),
         new MasterRequest.ListMirrors(""),
-        new MasterRequest.ListCopies("/copy", List.of(FILE), 19),
+        new MasterRequest.ListCopies("/copy", List.of(FILE), 19, true),
         new MasterRequest.ListCommits("/logs", "job"));
   }
 
@@ -120,8 +156,23 @@ final class SampleMirrorMessages {
                     31,
                     "problem"),
                 new MirrorStatus(
-                    "/b", "/a", MirrorStatus.Phase.COPYING, PROGRESS, 1, 2, 3, 4, "", 0))),
-        new MasterReply.Copies(List.of(new MirrorCopy(FILE, copy, 29, 30, true))),
+                    "/b",
+                    "/a",
+                    MirrorStatus.Phase.COPYING,
+                    PROGRESS,
+                    1,
+                    2,
+                    3,
+                    4,
+                    "",
+                    0,
+                    new MirrorStatus.Details(
+                        46, CLUSTER, SwitchStage.REUSING, 47, "/old", true, List.of("/b/f"))))),
+        new MasterReply.Copies(
+            List.of(
+                new MirrorCopy(FILE, copy, 29, 30, true),
+                new MirrorCopy(
+                    FILE, copy, 0, 0, false, new MirrorCopy.State(true, true, 0, 48, 49)))),
         new MasterReply.Commits(NAMES, "job"));
   }
 }

@@ -1,6 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.mirror.IncompleteCopies;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.MirrorTables;
 import io.oncefs.master.core.rows.RowSource;
@@ -38,7 +39,19 @@ final class MirrorQueries {
     return new MasterReply.Mirrors(
         mirror == null
             ? List.of()
-            : List.of(withSilence(index, MirrorIndex.status(request.path(), mirror.row()), now)));
+            : List.of(
+                withIncomplete(
+                    rows,
+                    withSilence(index, index.status(request.path(), mirror.row()), now),
+                    mirror.row())));
+  }
+
+  private static MirrorStatus withIncomplete(RowSource rows, MirrorStatus status, MirrorRow row) {
+    return status.with(
+        status
+            .details()
+            .withIncomplete(
+                new IncompleteCopies(rows).describe(row, MirrorStatus.Details.INCOMPLETE_MAX)));
   }
 
   /**
@@ -74,6 +87,9 @@ final class MirrorQueries {
       return ReplyFactory.failed(MirrorIndex.noMirror(request.path()));
     }
     long id = mirror.row().id();
+    if (request.settledToo()) {
+      return new MasterReply.Copies(index.copies(id, request.startAfter(), Limits.PAGE_MAX));
+    }
     return new MasterReply.Copies(
         request.sources().isEmpty()
             ? index.active(id, request.startAfter(), Limits.PAGE_MAX)

@@ -8,14 +8,19 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Polls a source file that may still grow, and knows how current its copy is. */
+/**
+ * Polls a source file that may still grow, and knows how current its copy is. Its polls run one at
+ * a time, and may outlast a round of the session.
+ */
 final class ActiveFile {
   static final long UNKNOWN = Long.MIN_VALUE;
 
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** A file is polled after this fraction of the time for which it has been idle. */
   private static final int IDLE_SHARE = 8;
@@ -37,6 +42,21 @@ final class ActiveFile {
   private long dueNanos;
   private boolean gone;
   private MirrorStep.@Nullable Settle settle;
+
+  /** Its last poll, or other work on its copy. */
+  private CompletableFuture<Void> work = Link.done();
+
+  /** Whether an event has named it since the last poll began, so that it may have grown. */
+  private boolean named;
+
+  /** Why the last work has failed; empty if it has not. */
+  private String problem = "";
+
+  /** Whether it is {@linkplain MirrorStep.Postpone postponed}. */
+  boolean late;
+
+  /** Whether it is postponed, and readers cannot see it. */
+  boolean held;
 
   /** A length that the source had at some instant between two times. */
   private record Measurement(Prefix prefix, long beganNanos, long endedNanos) {}
@@ -68,6 +88,25 @@ final class ActiveFile {
     return currentNanos >= wholeNanos;
   }
 
+  boolean isBusy() {
+    return !work.isDone();
+  }
+
+  String problem() {
+    return problem;
+  }
+
+  /** Notes an event about the file, which no earlier poll may settle. */
+  void onEvent() {
+    named = true;
+    settle = null;
+  }
+
+  /** Makes the next poll due now. */
+  void hurry() {
+    dueNanos = link.now();
+  }
+
   /** Returns whether the source has left the trash, so that it can never be read again. */
   boolean isGone() {
     return gone;
@@ -75,7 +114,7 @@ final class ActiveFile {
 
   /** Returns the step that settles the copy, if the last poll has found it complete. */
   MirrorStep.@Nullable Settle settle() {
-    return settle;
+    return isBusy() ? null : settle;
   }
 
   /**
@@ -88,8 +127,48 @@ final class ActiveFile {
     }
   }
 
-  /** Copies what the source has now, up to about {@code bytesMax}. */
+  /**
+   * Copies what the source has, up to about {@code bytesMax}, after its earlier work. If the target
+   * can postpone files, a failure only sets the {@link #problem}.
+   */
   CompletableFuture<Void> poll(long bytesMax) {
+    return afterWork(() -> pollNow(bytesMax));
+  }
+
+  private CompletableFuture<Void> afterWork(Supplier<CompletableFuture<Void>> next) {
+    work =
+        work.thenCompose(
+            done -> next.get().thenRun(() -> problem = "").exceptionallyCompose(this::noteFailure));
+    var unused =
+        work.exceptionally(
+            thrown -> {
+              link.broken.completeExceptionally(thrown);
+              return null;
+            });
+    return work;
+  }
+
+  private CompletableFuture<Void> noteFailure(Throwable thrown) {
+    Failure failure = OperationFailed.failureOf(thrown);
+    if (!link.canPostpone()) {
+      return OperationFailed.future(failure);
+    }
+    return link.askSource(new MasterRequest.StatFile(copy.source), MasterReply.Status.class)
+        .handle(
+            (reply, unknown) -> {
+              dueNanos = link.now() + (problem.isEmpty() ? PAUSE_NANOS_MIN : RETRY_NANOS);
+              problem =
+                  "cannot copy "
+                      + (unknown == null ? reply.status().path() : copy.source)
+                      + ": "
+                      + failure.message();
+              return true;
+            })
+        .thenRun(() -> {});
+  }
+
+  private CompletableFuture<Void> pollNow(long bytesMax) {
+    named = false;
     long began = link.now();
     long before = copy.length();
     settle = null;
@@ -117,15 +196,17 @@ final class ActiveFile {
                             return sealIfIdle(measured.layout().openTail());
                           })
                       .thenCompose(done -> copy.settle(measured.layout()))
-                      .thenAccept(step -> settle = step.orElse(null));
+                      .thenAccept(step -> settle = named ? null : step.orElse(null));
                 }));
   }
 
-  /** Copies a prefix completely, and releases it first. */
+  /**
+   * Copies a prefix completely, and releases it first. It treats failures as {@link #poll} does.
+   */
   CompletableFuture<Void> copyAll(Prefix prefix) {
     copy.release(prefix);
     grewNanos = link.now();
-    return unlessGone(copy.copy(prefix, Long.MAX_VALUE));
+    return afterWork(() -> unlessGone(copy.copy(prefix, Long.MAX_VALUE)));
   }
 
   /** Returns whether the copy has reached the latest measurement. */

@@ -26,8 +26,17 @@ import org.jspecify.annotations.Nullable;
  * between events.
  */
 final class ActiveFiles {
-  /** One file delays the feed and the other files by at most this many bytes. */
+  /** A poll measures its source again after this many bytes. */
   private static final long POLL_BYTES_MAX = 8 << 20;
+
+  /** A round waits this long for a poll, and then leaves it running. */
+  private static final long POLL_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** How often the rounds look for the end of such a poll. */
+  private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** The most files that are copied in the background, each with about a MiB of memory. */
+  private static final int BUSY_MAX = 64;
 
   private final Link link;
   private final SourceChunks chunks;
@@ -38,6 +47,12 @@ final class ActiveFiles {
 
   /** The target has everything that the source had at this time. */
   private long currentNanos = ActiveFile.UNKNOWN;
+
+  /** The files whose work has outlasted a wait, and may still run. */
+  private final Set<ActiveFile> background = new HashSet<>();
+
+  /** Completes when the files that were forgotten have no step in flight. */
+  private CompletableFuture<Void> cancelled = Link.done();
 
   ActiveFiles(Link link) {
     this.link = link;
@@ -54,7 +69,65 @@ final class ActiveFiles {
   }
 
   void forget(FileId source) {
-    bySource.remove(source);
+    ActiveFile file = bySource.remove(source);
+    CompletableFuture<Void> steps = file == null ? Link.done() : file.copy.cancel();
+    if (!steps.isDone()) {
+      cancelled = CompletableFuture.allOf(cancelled, steps);
+    }
+  }
+
+  boolean hasLate() {
+    return bySource.values().stream().anyMatch(each -> each.late);
+  }
+
+  /** Makes the next poll of every file due now. */
+  void hurry() {
+    bySource.values().forEach(ActiveFile::hurry);
+  }
+
+  /** Returns why some files cannot be copied; empty if all can. */
+  String problem() {
+    List<String> problems =
+        bySource.values().stream()
+            .map(ActiveFile::problem)
+            .filter(each -> !each.isEmpty())
+            .toList();
+    return problems.isEmpty()
+        ? ""
+        : (problems.size() == 1 ? "" : problems.size() + " files fail, for example: ")
+            + problems.get(0);
+  }
+
+  /**
+   * Waits for work on a file for at most some time, and yields whether it has ended. It waits until
+   * the end if the target cannot postpone files, or if too many are copied in the background.
+   */
+  CompletableFuture<Boolean> await(ActiveFile file, CompletableFuture<Void> work, long nanos) {
+    if (!link.canPostpone()) {
+      return work.thenApply(done -> true);
+    }
+    return link.within(nanos, work)
+        .thenCompose(
+            ended -> {
+              background.removeIf(each -> !each.isBusy());
+              if (ended || (background.size() >= BUSY_MAX && !background.contains(file))) {
+                return work.thenApply(done -> true);
+              }
+              background.add(file);
+              return completedFuture(false);
+            });
+  }
+
+  /** Waits for work on some files, and keeps polling the others meanwhile. */
+  CompletableFuture<Void> pollOthersDuring(CompletableFuture<Void> work, Set<FileId> sources) {
+    return link.repeat(
+        () ->
+            link.within(POLL_WAIT_NANOS, work)
+                .thenCompose(
+                    ended ->
+                        ended
+                            ? completedFuture(false)
+                            : pollDue(sources).thenApply(polled -> true)));
   }
 
   /** See {@link ActiveFile#requireWhole}. */
@@ -67,8 +140,13 @@ final class ActiveFiles {
     bySource.values().forEach(this::requireWhole);
   }
 
+  /**
+   * Returns whether the files that have arrived are whole, except those that the target holds back.
+   */
   boolean areWhole() {
-    arriving.removeIf(each -> !bySource.containsKey(each) || bySource.get(each).isWhole());
+    arriving.removeIf(
+        each ->
+            !bySource.containsKey(each) || bySource.get(each).isWhole() || bySource.get(each).held);
     return arriving.isEmpty();
   }
 
@@ -100,10 +178,25 @@ final class ActiveFiles {
     return link.inOrder(
         Link.pages(needed, Limits.PAGE_MAX),
         page ->
-            link.apply(page)
+            cancelled
+                .thenCompose(ended -> link.apply(page))
                 .thenCompose(
                     applied -> list(page.stream().map(MirrorStep.Activate::source).toList(), 0))
                 .thenCompose(this::add));
+  }
+
+  /** Asks the target which of these late files it holds back. */
+  CompletableFuture<Void> findHeld(List<FileId> sources) {
+    return link.inOrder(
+        Link.pages(sources, Limits.PAGE_MAX),
+        page ->
+            list(page, 0)
+                .thenAccept(
+                    copies ->
+                        copies.forEach(
+                            copy ->
+                                among(List.of(copy.source()))
+                                    .forEach(each -> each.held = copy.state().held()))));
   }
 
   private CompletableFuture<List<MirrorCopy>> list(List<FileId> sources, long startAfter) {
@@ -118,14 +211,17 @@ final class ActiveFiles {
         copies.stream()
             .filter(each -> !each.removed() && !bySource.containsKey(each.source()))
             .toList(),
-        each ->
-            lengthOf(each.file())
-                .thenAccept(
-                    length ->
-                        bySource.put(
-                            each.source(),
-                            new ActiveFile(
-                                link, new FileCopy(link, chunks, each, length), currentNanos))));
+        each -> lengthOf(each.file()).thenAccept(length -> add(each, length)));
+  }
+
+  private void add(MirrorCopy copy, long length) {
+    ActiveFile file = new ActiveFile(link, new FileCopy(link, chunks, copy, length), currentNanos);
+    file.late = copy.state().late();
+    file.held = copy.state().held();
+    if (file.late) {
+      file.requireWhole();
+    }
+    bySource.put(copy.source(), file);
   }
 
   private CompletableFuture<Long> lengthOf(FileStatus copy) {
@@ -136,7 +232,9 @@ final class ActiveFiles {
 
   /** Returns when the next poll is due, or {@code latest} if that is earlier. */
   long dueNanos(long latest) {
-    return bySource.values().stream().mapToLong(ActiveFile::dueNanos).reduce(latest, Math::min);
+    return bySource.values().stream()
+        .mapToLong(each -> each.isBusy() ? link.now() + BUSY_PAUSE_NANOS : each.dueNanos())
+        .reduce(latest, Math::min);
   }
 
   /** See {@link ActiveFile#onFeedApplied}. */
@@ -146,24 +244,42 @@ final class ActiveFiles {
 
   /** Polls the files that are due, and settles those that are complete. */
   CompletableFuture<Void> pollDue() {
+    return pollDue(Set.of());
+  }
+
+  private CompletableFuture<Void> pollDue(Set<FileId> except) {
     long now = link.now();
-    List<ActiveFile> due =
-        bySource.values().stream().filter(each -> each.dueNanos() <= now).toList();
-    return link.inParallel(due, each -> each.poll(POLL_BYTES_MAX))
-        .thenCompose(polled -> link.apply(takeSettled(due)));
+    List<ActiveFile> files =
+        bySource.values().stream().filter(each -> !except.contains(each.copy.source)).toList();
+    return link.inParallel(
+            files.stream()
+                .filter(each -> !each.isBusy() && each.settle() == null && each.dueNanos() <= now)
+                .toList(),
+            each -> await(each, each.poll(POLL_BYTES_MAX), POLL_WAIT_NANOS))
+        .thenCompose(polled -> link.apply(takeSettled(files)));
   }
 
   /**
-   * Forgets the files that their last poll has found complete, and returns the steps that settle
-   * them.
+   * Returns the steps that release the late files that have caught up, and settle the complete
+   * ones. Those are forgotten.
    */
   List<MirrorStep> takeSettled(List<ActiveFile> polled) {
     List<MirrorStep> steps = new ArrayList<>();
     for (ActiveFile each : polled) {
-      MirrorStep.Settle step = each.settle();
-      if (step != null) {
-        steps.add(step);
-        forget(step.source());
+      FileId source = each.copy.source;
+      MirrorStep.Settle settle = each.settle();
+      if (bySource.get(source) != each) {
+        continue;
+      } else if (settle != null) {
+        steps.add(settle);
+        forget(source);
+      } else if (each.late && each.isGone()) {
+        steps.add(new MirrorStep.RemoveFile(source));
+        forget(source);
+      } else if (each.late && each.isWhole()) {
+        steps.add(new MirrorStep.Release(source));
+        each.late = false;
+        each.held = false;
       }
     }
     return steps;

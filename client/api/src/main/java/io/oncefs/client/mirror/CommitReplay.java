@@ -17,6 +17,7 @@ import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +29,8 @@ import java.util.stream.IntStream;
 /**
  * Applies a group of commits. It brings each copy to the offset of its part, and then appends all
  * parts in one transaction, whose commit also records the names and the mirror's progress. Bytes
- * that the source has since cut off or trimmed are left out.
+ * that the source has since cut off or trimmed are left out. So are the parts of late files that
+ * the target holds back, which get them later.
  */
 final class CommitReplay {
   private final Link link;
@@ -36,6 +38,7 @@ final class CommitReplay {
   private final CommitGroup group;
   private final MirrorStep.Progress progress;
   private final List<Part> parts = new ArrayList<>();
+  private final Set<FileId> skipped = new HashSet<>();
 
   private record Part(FileCopy copy, long start, long end) {
     long bytes() {
@@ -56,14 +59,35 @@ final class CommitReplay {
         .activate(sources.stream().map(each -> new MirrorStep.Activate(each, null)).toList())
         .thenCompose(
             activated ->
-                link.inParallel(
-                    active.among(sources), each -> each.copyAll(rangeOf(each).before())))
+                active.pollOthersDuring(
+                    link.inParallel(active.among(sources), this::reachPart), sources))
         .thenCompose(copied -> link.apply(chooseParts(active.among(sources))))
         .thenCompose(
             removed ->
                 parts.isEmpty()
                     ? link.apply(List.of(new MirrorStep.SetNames(group.names()), progress))
                     : commit());
+  }
+
+  private CompletableFuture<?> reachPart(ActiveFile file) {
+    file.onEvent();
+    Prefix before = rangeOf(file).before();
+    if (!file.held) {
+      return file.copyAll(before)
+          .thenCompose(
+              copied -> file.problem().isEmpty() ? Link.done() : Link.retry(file.problem()));
+    }
+    return (file.isBusy()
+            ? completedFuture(false)
+            : active.await(file, file.copyAll(before), link.settings.patienceNanos()))
+        .thenAccept(
+            ended -> {
+              if (!ended || !file.problem().isEmpty()) {
+                skipped.add(file.copy.source);
+                file.copy.release(rangeOf(file).after());
+                file.requireWhole();
+              }
+            });
   }
 
   private CommitGroup.Range rangeOf(ActiveFile file) {
@@ -81,7 +105,7 @@ final class CommitReplay {
       if (each.isGone()) {
         removals.add(new MirrorStep.RemoveFile(each.copy.source));
         active.forget(each.copy.source);
-      } else if (each.copy.length() < end) {
+      } else if (each.copy.length() < end && !skipped.contains(each.copy.source)) {
         parts.add(new Part(each.copy, each.copy.length(), end));
       }
     }

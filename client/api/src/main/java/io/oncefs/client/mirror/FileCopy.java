@@ -19,6 +19,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.TransactionBatch;
+import io.oncefs.protocol.file.Revisions;
 import io.oncefs.protocol.mirror.MirrorCopy;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.ArrayDeque;
@@ -70,6 +71,15 @@ final class FileCopy {
 
   private @Nullable Resume resume;
   private int lagPauses;
+  private Revisions revisions;
+
+  /** See {@link MirrorCopy.State#reusableFrom}. */
+  private long reusableFrom;
+
+  /** Its last steps at the target. */
+  private CompletableFuture<Void> steps = Link.done();
+
+  private boolean cancelled;
 
   /** The next batch to fetch from a chunk, and its file offset. */
   private record Resume(ChunkId chunk, long lsn, long offset) {}
@@ -87,6 +97,8 @@ final class FileCopy {
     this.firstOffset = stored.file().firstOffset();
     this.settledChunk = stored.settledChunk();
     this.length = length;
+    this.revisions = stored.file().revisions();
+    this.reusableFrom = stored.state().reusableFrom();
   }
 
   long length() {
@@ -107,6 +119,32 @@ final class FileCopy {
     expectedFrom = Math.max(expectedFrom, offset);
   }
 
+  /**
+   * Stops the copying. The future completes once no step can reach a later copy of the same file.
+   */
+  CompletableFuture<Void> cancel() {
+    cancelled = true;
+    return steps;
+  }
+
+  /** A step with an unknown outcome may still arrive, so its failure ends the session. */
+  private CompletableFuture<Void> apply(List<MirrorStep> next) {
+    if (cancelled) {
+      return Link.retry("the copy of " + source + " has ended");
+    }
+    steps =
+        link.apply(next)
+            .exceptionallyCompose(FileCopy::notAboutTheSource)
+            .whenComplete(
+                (done, thrown) -> {
+                  if (thrown != null) {
+                    link.abandon(OperationFailed.failureOf(thrown));
+                    link.broken.completeExceptionally(thrown);
+                  }
+                });
+    return steps;
+  }
+
   /** Notes that a transaction has appended to the copy. */
   void committedTo(long end) {
     length = end;
@@ -124,9 +162,11 @@ final class FileCopy {
             listed ->
                 link.repeat(
                     () ->
-                        length >= endOf(goal) || length - start >= bytesMax
-                            ? completedFuture(false)
-                            : copyPiece(goal)))
+                        reusableFrom >= 0 && length >= reusableFrom
+                            ? reuse()
+                            : cancelled || length >= endOf(goal) || length - start >= bytesMax
+                                ? completedFuture(false)
+                                : copyPiece(goal)))
         .thenCompose(
             copied ->
                 lacksWriters()
@@ -135,15 +175,35 @@ final class FileCopy {
   }
 
   /**
+   * Takes the bytes that the old tree has too. They are older than every commit in the feed, so
+   * they need no release.
+   */
+  private CompletableFuture<Boolean> reuse() {
+    return apply(List.of(new MirrorStep.Reuse(source, layout.sealedLength())))
+        .thenCompose(
+            applied ->
+                link.askTarget(
+                    new MasterRequest.ListCopies(link.settings.target(), List.of(source), 0),
+                    MasterReply.Copies.class))
+        .exceptionallyCompose(FileCopy::notAboutTheSource)
+        .thenApply(
+            reply -> {
+              reusableFrom = -1;
+              reply.copies().forEach(each -> length = Math.max(length, each.file().sealedLength()));
+              return true;
+            });
+  }
+
+  /**
    * Returns whether the copy ends where the source's open tail begins, and has yet to get the
-   * writer table of that tail. Nothing else may still know of the records that were trimmed or cut
-   * off.
+   * writer table of that tail. Nothing else may still know of the records that were trimmed, cut
+   * off or reused.
    */
   boolean lacksWriters() {
     ChunkInfo tail = layout.openTail();
     return tail != null
         && tail.start() == length
-        && (firstOffset > 0 || truncations > 0)
+        && (firstOffset > 0 || truncations > 0 || !revisions.entries().isEmpty())
         && (resume == null || !resume.chunk().equals(tail.description().chunk()));
   }
 
@@ -172,7 +232,8 @@ final class FileCopy {
     if (extent == null) {
       return listAgain();
     }
-    long end = extent.isOpen() ? endOf(goal) : Math.min(endOf(goal), extent.end());
+    long wanted = reusableFrom < 0 ? endOf(goal) : Math.min(endOf(goal), reusableFrom);
+    long end = extent.isOpen() ? wanted : Math.min(wanted, extent.end());
     if (extent.wasAppendedTo(source)) {
       return replayBatches(extent, end);
     } else if (length >= releasedLength) {
@@ -378,20 +439,25 @@ final class FileCopy {
   }
 
   private CompletableFuture<Void> followEdits(Truncations cuts) {
-    List<MirrorStep> steps = new ArrayList<>();
+    List<MirrorStep> edits = new ArrayList<>();
     if (cuts.count() > truncations) {
       long unchanged = Math.max(firstOffset, cuts.unchangedSince(truncations));
-      steps.add(new MirrorStep.Cut(source, cuts.count(), unchanged));
+      edits.add(new MirrorStep.Cut(source, cuts.count(), unchanged));
       truncations = cuts.count();
       length = Math.min(length, unchanged);
     }
+    Revisions inherited = layout.revisions().forCopyOf(source);
+    if (link.inherits() && (!edits.isEmpty() || !inherited.equals(revisions))) {
+      revisions = inherited;
+      edits.add(new MirrorStep.Inherit(source, cuts, inherited));
+    }
     if (layout.firstOffset() > firstOffset) {
       firstOffset = layout.firstOffset();
-      steps.add(
+      edits.add(
           new MirrorStep.Trim(
               source, firstOffset, Math.max(0, firstOffset - Math.max(length, expectedFrom))));
       length = Math.max(length, firstOffset);
     }
-    return link.apply(steps).exceptionallyCompose(FileCopy::notAboutTheSource);
+    return apply(edits);
   }
 }

@@ -9,16 +9,21 @@ import io.oncefs.common.AttemptTimeout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.feed.FeedPosition;
 import io.oncefs.protocol.feed.NamedCommit;
+import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.SourceCluster;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -43,12 +48,23 @@ final class Link {
   /** The timeout for reading the source, which outlasts the session. */
   final AttemptTimeout readTimeout;
 
+  /** Counts the file content that is read from the source, also across sessions. */
+  private final AtomicLong copiedBytes;
+
+  /** Fails when the session must end for a reason that its background work has found. */
+  final CompletableFuture<Void> broken = new CompletableFuture<>();
+
+  /** The source as the target has recorded it; null if the target is below feature level 9. */
+  @Nullable SourceCluster sourceCluster;
+
+  private final Host host;
   private final Clock clock;
   private final EventLoop loop;
   private final ClusterSession source;
   private final ClusterSession target;
   private final long session;
   private @Nullable Failure abandoned;
+  private boolean swapped;
 
   /** When the bytes that were read so far are within the limit on bandwidth. */
   private long paidUntilNanos;
@@ -59,9 +75,12 @@ final class Link {
       EventLoop loop,
       ClusterSession source,
       ClusterSession target,
-      AttemptTimeout readTimeout) {
+      AttemptTimeout readTimeout,
+      AtomicLong copiedBytes) {
+    this.copiedBytes = copiedBytes;
     this.settings = settings;
     this.readTimeout = readTimeout;
+    this.host = host;
     this.clock = host.clock();
     this.loop = loop;
     this.source = source;
@@ -70,8 +89,26 @@ final class Link {
     this.paidUntilNanos = clock.nanos();
   }
 
+  /** Returns a link for the opposite direction. Its errors name the two sites as this one does. */
+  Link reversed() {
+    Link reversed =
+        new Link(settings.reversed(), host, loop, target, source, readTimeout, copiedBytes);
+    reversed.swapped = true;
+    return reversed;
+  }
+
   long now() {
     return clock.nanos();
+  }
+
+  /** Returns whether the target can continue without a file that is late. */
+  boolean canPostpone() {
+    return sourceCluster != null;
+  }
+
+  /** Returns whether copies get their sources' revisions, quotas, policies and snapshots. */
+  boolean inherits() {
+    return sourceCluster != null && sourceCluster.recordsRevisions();
   }
 
   void abandon(Failure cause) {
@@ -79,11 +116,11 @@ final class Link {
   }
 
   <T> CompletableFuture<T> atSource(Function<ClusterSession, CompletableFuture<T>> call) {
-    return call("source", source, call);
+    return call(swapped ? "target" : "source", source, call);
   }
 
   <T> CompletableFuture<T> atTarget(Function<ClusterSession, CompletableFuture<T>> call) {
-    return call("target", target, call);
+    return call(swapped ? "source" : "target", target, call);
   }
 
   private <T> CompletableFuture<T> call(
@@ -111,6 +148,63 @@ final class Link {
 
   <R extends MasterReply> CompletableFuture<R> step(MirrorStep step, Class<R> expected) {
     return change(List.of(step), expected);
+  }
+
+  /** Sends steps that need no session, and that apply only to the mirror with an id. */
+  CompletableFuture<MasterReply.Status> guarded(long mirror, List<? extends MirrorStep> steps) {
+    return atTarget(
+        cluster ->
+            cluster.change(
+                id -> new MirrorChange(id, settings.target(), mirror, List.copyOf(steps)),
+                MasterReply.Status.class));
+  }
+
+  /** Returns the status of the mirror at the target's directory, if there is one. */
+  CompletableFuture<Optional<MirrorStatus>> targetStatus() {
+    return askTarget(new MasterRequest.ListMirrors(settings.target()), MasterReply.Mirrors.class)
+        .thenApply(reply -> reply.mirrors().stream().findFirst());
+  }
+
+  /**
+   * The same for the source's directory, which is a mirror's too after a promotion or a switchover.
+   */
+  CompletableFuture<Optional<MirrorStatus>> sourceStatus() {
+    return askSource(new MasterRequest.ListMirrors(settings.source()), MasterReply.Mirrors.class)
+        .thenApply(reply -> reply.mirrors().stream().findFirst());
+  }
+
+  /** Asks the source who it is. */
+  CompletableFuture<SourceCluster> identifySource() {
+    return askSource(new MasterRequest.Identify(), MasterReply.Identity.class)
+        .thenCompose(
+            identity ->
+                askSource(new MasterRequest.WhoAmI(), MasterReply.Caller.class)
+                    .thenApply(
+                        caller ->
+                            new SourceCluster(
+                                identity.cluster(),
+                                String.join(",", source.masterAddresses()),
+                                caller.featureLevel())));
+  }
+
+  /** Makes the source's feed record what a mirror needs, and returns its end. */
+  CompletableFuture<FeedPosition> startSourceFeed() {
+    return atSource(
+            cluster ->
+                cluster.change(
+                    id ->
+                        new MirrorChange(
+                            id, settings.source(), 0, List.of(new MirrorStep.RecordDetails())),
+                    MasterReply.Status.class))
+        .thenCompose(enabled -> readFeed(null))
+        .thenApply(MasterReply.FeedPage::next);
+  }
+
+  /** Reads one event of the source's feed; without a position, none. */
+  CompletableFuture<MasterReply.FeedPage> readFeed(@Nullable FeedPosition from) {
+    return askSource(
+        new MasterRequest.ReadFeed(settings.source(), from, null, 1, 0, true),
+        MasterReply.FeedPage.class);
   }
 
   private <R extends MasterReply> CompletableFuture<R> change(
@@ -155,6 +249,7 @@ final class Link {
 
   /** Completes when these bytes, which were just read, are within the limit on bandwidth. */
   CompletableFuture<Void> pay(long bytes) {
+    copiedBytes.addAndGet(bytes);
     if (settings.bytesPerSecond() == 0) {
       return done();
     }
@@ -169,6 +264,12 @@ final class Link {
     CompletableFuture<Void> elapsed = new CompletableFuture<>();
     loop.after(Math.max(0, nanos), () -> elapsed.complete(null));
     return elapsed;
+  }
+
+  /** Waits for work for at most some time, and yields whether it has ended. The work goes on. */
+  CompletableFuture<Boolean> within(long nanos, CompletableFuture<?> work) {
+    return (work.isDone() ? work : CompletableFuture.anyOf(work, pause(nanos)))
+        .thenApply(ended -> work.isDone());
   }
 
   /** Runs an operation until it yields false or fails. */
@@ -233,6 +334,10 @@ final class Link {
 
   static CompletableFuture<Void> done() {
     return completedFuture(null);
+  }
+
+  static <T> CompletableFuture<T> refuse(Failure.Kind kind, String problem) {
+    return OperationFailed.future(Failure.of(kind, problem));
   }
 
   /** Returns a failure after which the mirror starts again from the target's state. */

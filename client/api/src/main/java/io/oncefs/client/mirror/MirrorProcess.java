@@ -1,7 +1,6 @@
 package io.oncefs.client.mirror;
 
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.core.FeedReader;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.AttemptTimeout;
@@ -12,6 +11,7 @@ import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +33,11 @@ public final class MirrorProcess implements AutoCloseable {
   private final Backoff backoff;
   private final AttemptTimeout readTimeout = new AttemptTimeout();
   private final long holder;
+  private final AtomicLong copiedBytes = new AtomicLong();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private String lastMessage = "";
-  private @Nullable FeedReader applied;
+  private MirrorSession.@Nullable Applied applied;
+  private boolean parentsCompared;
 
   /**
    * @param log receives a line whenever the state changes, on the mirror's loop
@@ -68,8 +70,13 @@ public final class MirrorProcess implements AutoCloseable {
     return ended;
   }
 
+  /** Returns the file content that it has read from the source. */
+  public long copiedBytes() {
+    return copiedBytes.get();
+  }
+
   private Link newLink() {
-    return new Link(settings, host, loop, source, target, readTimeout);
+    return new Link(settings, host, loop, source, target, readTimeout, copiedBytes);
   }
 
   private void attach() {
@@ -81,6 +88,10 @@ public final class MirrorProcess implements AutoCloseable {
             .attach()
             .thenAccept(
                 status -> {
+                  if (!parentsCompared) {
+                    var unused =
+                        Ancestors.compare(link, warn).thenRun(() -> parentsCompared = true);
+                  }
                   whenFailed(
                       session.follow(status),
                       failure -> {

@@ -9,11 +9,13 @@ import io.oncefs.client.core.FeedReader.Delivery;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedPosition;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.SourceCluster;
+import io.oncefs.protocol.mirror.SwitchStage;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class MirrorSession {
   private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long RULES_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long LEVEL_POLL_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   private final Link link;
   private final MirrorSettings settings;
   private final long holder;
@@ -39,8 +44,14 @@ final class MirrorSession {
   private boolean stagingCleared;
   private final Runnable onProgress;
 
-  /** The reader as it was after the last page that was applied completely. */
-  private @Nullable FeedReader applied;
+  private @Nullable Applied applied;
+
+  /**
+   * The reader as it was after the last page that was applied completely.
+   *
+   * @param inherited whether its listing has copied what needs feature level 9
+   */
+  record Applied(FeedReader reader, boolean inherited) {}
 
   /**
    * @param applied what {@link #applied} returned for the previous session
@@ -49,7 +60,7 @@ final class MirrorSession {
   MirrorSession(
       Link link,
       long holder,
-      @Nullable FeedReader applied,
+      @Nullable Applied applied,
       Runnable onProgress,
       Consumer<String> warn) {
     this.applied = applied;
@@ -68,7 +79,7 @@ final class MirrorSession {
    * Returns the reader with which the next session can continue a listing, or null if there is
    * none.
    */
-  @Nullable FeedReader applied() {
+  @Nullable Applied applied() {
     return applied;
   }
 
@@ -78,9 +89,19 @@ final class MirrorSession {
         .thenCompose(known -> known.isEmpty() ? prepareSource() : checkSource(known.get()))
         .thenCompose(
             start ->
-                link.step(
-                    new MirrorStep.Attach(holder, settings.source(), start, settings.failback()),
-                    MasterReply.Status.class))
+                describeSource()
+                    .thenCompose(
+                        cluster -> {
+                          link.sourceCluster = cluster.orElse(null);
+                          return link.step(
+                              new MirrorStep.Attach(
+                                  holder,
+                                  settings.source(),
+                                  start,
+                                  settings.failback(),
+                                  link.sourceCluster),
+                              MasterReply.Status.class);
+                        }))
         .thenCompose(attached -> status())
         .thenCompose(
             status ->
@@ -90,28 +111,23 @@ final class MirrorSession {
   }
 
   private CompletableFuture<Optional<MirrorStatus>> status() {
-    return link.askTarget(
-            new MasterRequest.ListMirrors(settings.target()), MasterReply.Mirrors.class)
-        .thenApply(reply -> reply.mirrors().stream().findFirst());
+    return link.targetStatus();
+  }
+
+  /** Yields nothing if the target cannot record its source. */
+  private CompletableFuture<Optional<SourceCluster>> describeSource() {
+    return link.askTarget(new MasterRequest.WhoAmI(), MasterReply.Caller.class)
+        .thenCompose(
+            target ->
+                target.featureLevel() < FeatureLevel.V9.number()
+                    ? completedFuture(Optional.empty())
+                    : link.identifySource().thenApply(Optional::of));
   }
 
   private CompletableFuture<FeedPosition> prepareSource() {
     return refuseLoop()
         .thenCompose(distinct -> refuseOtherContent())
-        .thenCompose(
-            empty ->
-                link.atSource(
-                    cluster ->
-                        cluster.change(
-                            id ->
-                                new MirrorChange(
-                                    id,
-                                    settings.source(),
-                                    0,
-                                    List.of(new MirrorStep.RecordDetails())),
-                            MasterReply.Status.class)))
-        .thenCompose(enabled -> readFeed(null))
-        .thenApply(MasterReply.FeedPage::next);
+        .thenCompose(empty -> link.startSourceFeed());
   }
 
   private CompletableFuture<Void> refuseLoop() {
@@ -164,15 +180,12 @@ final class MirrorSession {
     boolean willBeRefused =
         known.phase().compareTo(MirrorStatus.Phase.PROMOTING) >= 0
             || !known.source().equals(settings.source());
-    return willBeRefused
-        ? completedFuture(position)
-        : readFeed(position).thenApply(page -> position);
-  }
-
-  private CompletableFuture<MasterReply.FeedPage> readFeed(@Nullable FeedPosition from) {
-    return link.askSource(
-        new MasterRequest.ReadFeed(settings.source(), from, null, 1, 0, true),
-        MasterReply.FeedPage.class);
+    if (willBeRefused || known.details().stage() == SwitchStage.DRAINING) {
+      return completedFuture(position);
+    }
+    return link.readFeed(position)
+        .thenCompose(page -> SiteSwitch.complete(link, known))
+        .thenApply(completed -> position);
   }
 
   /** Follows the source. The future never succeeds. */
@@ -180,31 +193,61 @@ final class MirrorSession {
     FeedReader feed = readerAt(status.progress());
     completeness.resumeAt(status.progress());
     return CompletableFuture.anyOf(
+        link.broken,
+        link.repeat(() -> link.inherits() ? copyRules() : watchLevels()),
         link.repeat(
             () ->
                 link.pause(HEARTBEAT_NANOS)
                     .thenCompose(
-                        paused -> link.apply(List.of(new MirrorStep.Heartbeat(active.lagMillis()))))
+                        paused ->
+                            link.apply(
+                                List.of(
+                                    new MirrorStep.Heartbeat(
+                                        active.lagMillis(), active.problem()))))
                     .thenApply(sent -> true)),
         load(status, feed)
             .thenCompose(loaded -> link.repeat(() -> round(feed).thenApply(done -> true))));
   }
 
+  /** A bucket may not have been copied yet, so a failure leaves its rules to the next time. */
+  private CompletableFuture<Boolean> copyRules() {
+    return new BucketRuleCopy(link)
+        .run()
+        .handle((copied, thrown) -> thrown == null ? null : OperationFailed.failureOf(thrown))
+        .thenCompose(tried -> link.pause(RULES_POLL_NANOS))
+        .thenApply(paused -> true);
+  }
+
+  /**
+   * Ends the session when a feature level was raised, so that the next one copies what that allows.
+   */
+  private CompletableFuture<Boolean> watchLevels() {
+    return link.pause(LEVEL_POLL_NANOS)
+        .thenCompose(paused -> describeSource())
+        .thenCompose(
+            source ->
+                source.equals(Optional.ofNullable(link.sourceCluster))
+                    ? completedFuture(true)
+                    : Link.retry("a feature level was raised"));
+  }
+
   /** The previous session may have finished its listing while the copy was still incomplete. */
   private FeedReader readerAt(MirrorStep.Progress recorded) {
     FeedCursor cursor = new FeedCursor(recorded.position(), recorded.listing());
-    return applied != null
-            && applied.cursor().position().equals(cursor.position())
-            && (cursor.listing() || !applied.cursor().listing())
-        ? applied.copy()
+    FeedReader before =
+        applied != null && applied.inherited() == link.inherits() ? applied.reader() : null;
+    return before != null
+            && before.cursor().position().equals(cursor.position())
+            && (cursor.listing() || !before.cursor().listing())
+        ? before.copy()
         : new FeedReader(settings.source(), cursor, settings.pageSize(), true);
   }
 
   /** The target does not record what an incomplete copy lacks, so that may be anything. */
   private CompletableFuture<Void> load(MirrorStatus status, FeedReader feed) {
     return (status.phase() == MirrorStatus.Phase.COPYING
-            ? names.copyAll()
-            : status.isComplete() ? Link.done() : names.findArrived())
+            ? names.copyAll(settings.failback() || status.details().stage().isReversing())
+            : !status.progress().listing() ? Link.done() : names.findArrived())
         .thenCompose(copied -> listAgainIfExposed(feed))
         .thenCompose(listed -> active.load())
         .thenRun(
@@ -212,7 +255,9 @@ final class MirrorSession {
               if (status.progress().listing()) {
                 active.requireAllWhole();
               }
-            });
+            })
+        // The first event may be one that fails again, and must not hold up the other files.
+        .thenCompose(loaded -> active.pollDue());
   }
 
   /** Applies one page of the feed, and then polls the files that are due. */
@@ -231,8 +276,12 @@ final class MirrorSession {
                       : prepareForArrivals(events).thenCompose(prepared -> apply(events));
               return changes.thenCompose(
                   changed -> {
-                    applied = feed.copy();
+                    applied = new Applied(feed.copy(), link.inherits());
                     root.onApplied(events);
+                    if (events.stream().anyMatch(each -> root.isRoot(each.event()))) {
+                      // A switchover has frozen the source, and waits for the last bytes.
+                      active.hurry();
+                    }
                     if (page.more()) {
                       return Link.done();
                     }
@@ -296,7 +345,7 @@ final class MirrorSession {
 
   private CompletableFuture<Void> onCaughtUp(FeedReader feed, long nanos) {
     active.onCaughtUp(nanos);
-    if (stagingCleared || !completeness.isComplete()) {
+    if (stagingCleared || !completeness.isComplete() || active.hasLate()) {
       return Link.done();
     }
     stagingCleared = true;

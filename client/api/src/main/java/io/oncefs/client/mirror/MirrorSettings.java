@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param pageSize the events or listed entries that are applied together
  * @param idleSealNanos how long a source file may be idle before its tail is sealed, so that it is
  *     no longer polled
+ * @param patienceNanos how long a file may delay the changes after it, before the mirror continues
+ *     without it
  */
 public record MirrorSettings(
     String source,
@@ -21,14 +23,34 @@ public record MirrorSettings(
     long bytesPerSecond,
     boolean failback,
     int pageSize,
-    long idleSealNanos) {
+    long idleSealNanos,
+    long patienceNanos) {
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /** Creates the settings of production. */
   public MirrorSettings(String source, String target, long bytesPerSecond, boolean failback) {
     this(source, target, bytesPerSecond, failback, 200, TimeUnit.MINUTES.toNanos(10));
   }
 
+  /** Creates settings with the usual patience. */
+  public MirrorSettings(
+      String source,
+      String target,
+      long bytesPerSecond,
+      boolean failback,
+      int pageSize,
+      long idleSealNanos) {
+    this(source, target, bytesPerSecond, failback, pageSize, idleSealNanos, PATIENCE_NANOS);
+  }
+
+  /** Returns these settings for the opposite direction. */
+  public MirrorSettings reversed() {
+    return new MirrorSettings(
+        target, source, bytesPerSecond, failback, pageSize, idleSealNanos, patienceNanos);
+  }
+
   /** Returns where the copy of a source path is, or null if the path is outside the tree. */
-  @Nullable String targetPathOf(String path) {
+  public @Nullable String targetPathOf(String path) {
     if (!isWithin(path, source)) {
       return null;
     }

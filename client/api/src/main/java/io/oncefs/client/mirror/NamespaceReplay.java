@@ -1,5 +1,7 @@
 package io.oncefs.client.mirror;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.oncefs.client.core.FeedReader.Delivery;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.feed.FeedEvent;
@@ -14,12 +16,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies events other than commits. It copies the bytes of their files first, and then changes the
  * names. So a file that was published or renamed into place with its content never appears without
  * it.
+ *
+ * <p>A file that is large or cannot be read is postponed. The later events are then applied, and
+ * the mirror counts as incomplete until that file has caught up.
  */
 final class NamespaceReplay {
   private final Link link;
@@ -77,7 +83,8 @@ final class NamespaceReplay {
       EntryState state = detailOf(each).state();
       activations.merge(
           each.subject().file(),
-          new MirrorStep.Activate(each.subject().file(), state == null ? null : state.options()),
+          new MirrorStep.Activate(
+              each.subject().file(), state == null ? null : state.options(), copyOf(state)),
           (first, later) -> first.options() != null ? first : later);
     }
     return active
@@ -90,8 +97,42 @@ final class NamespaceReplay {
                       || group.stream().anyMatch(each -> each.cursor().listing());
               ofFiles.forEach(each -> requireWholeIfArriving(each, listing));
               List<ActiveFile> files = active.among(activations.keySet());
-              return link.inParallel(files, each -> each.poll(Long.MAX_VALUE))
+              files.forEach(ActiveFile::onEvent);
+              Set<FileId> awaited =
+                  ofFiles.stream()
+                      .filter(each -> each.kind() != Kind.CREATE && each.kind() != Kind.OPEN)
+                      .map(each -> each.subject().file())
+                      .collect(Collectors.toSet());
+              return active
+                  .pollOthersDuring(
+                      link.inParallel(
+                          files, each -> catchUp(each, awaited.contains(each.copy.source))),
+                      activations.keySet())
                   .thenCompose(polled -> changeNames(group, files));
+            });
+  }
+
+  private EntryState.@Nullable CopyOf copyOf(@Nullable EntryState state) {
+    EntryState.Extras extras = state == null || !link.inherits() ? null : state.extras();
+    return extras == null ? null : extras.copyOf();
+  }
+
+  /**
+   * Copies a file, or postpones it.
+   *
+   * @param awaited whether an event promises its content. A new file or a new tail does not.
+   */
+  private CompletableFuture<?> catchUp(ActiveFile file, boolean awaited) {
+    boolean hopeless = file.isBusy() && (file.late || !awaited);
+    return (hopeless
+            ? completedFuture(false)
+            : active.await(file, file.poll(Long.MAX_VALUE), link.settings.patienceNanos()))
+        .thenAccept(
+            ended -> {
+              if (awaited && (!ended || !file.problem().isEmpty())) {
+                file.late = true;
+                file.requireWhole();
+              }
             });
   }
 
@@ -127,7 +168,17 @@ final class NamespaceReplay {
 
   private CompletableFuture<Void> changeNames(List<Delivery> group, List<ActiveFile> files) {
     List<MirrorStep> steps = new ArrayList<>(active.takeSettled(files));
-    for (Delivery each : group) {
+    List<FileId> late =
+        files.stream()
+            .filter(each -> each.late && active.get(each.copy.source) == each)
+            .map(each -> each.copy.source)
+            .toList();
+    late.forEach(each -> steps.add(new MirrorStep.Postpone(each)));
+    for (int i = 0; i < group.size(); i++) {
+      Delivery each = group.get(i);
+      if (i + 1 < group.size() && awaitsReplacement(each.event(), group.get(i + 1).event(), late)) {
+        continue;
+      }
       MirrorStep step = stepFor(each.event());
       if (step instanceof MirrorStep.RemoveFile remove) {
         active.forget(remove.source());
@@ -138,11 +189,27 @@ final class NamespaceReplay {
       steps.add(completeness.progress(each.cursor()));
     }
     return link.apply(steps)
+        .thenCompose(applied -> active.findHeld(late))
         .thenCompose(
-            applied ->
+            found ->
                 steps.stream().anyMatch(MirrorStep.RemoveDirectory.class::isInstance)
                     ? active.load()
                     : Link.done());
+  }
+
+  /**
+   * Returns whether a settled file is deleted for a late one, which replaces it once it is
+   * complete.
+   */
+  private boolean awaitsReplacement(FeedEvent event, FeedEvent next, List<FileId> late) {
+    return event.kind() == Kind.DELETE
+        && !event.subject().directory()
+        && active.get(event.subject().file()) == null
+        && next.path().equals(event.path())
+        && (next.kind() == Kind.PUBLISH
+            || next.kind() == Kind.RENAME
+            || next.kind() == Kind.MOVE_IN)
+        && late.contains(next.subject().file());
   }
 
   private @Nullable MirrorStep stepFor(FeedEvent event) {
@@ -162,12 +229,13 @@ final class NamespaceReplay {
       return new MirrorStep.PlaceDirectory(
           path,
           event.from().isEmpty() ? "" : link.settings.relative(event.from()),
-          snapshots.stateOfCopy(source, state),
+          snapshots.stateOfCopy(event, state),
           moves);
     }
     ActiveFile file = active.get(source);
     return file != null && file.isGone()
         ? new MirrorStep.RemoveFile(source)
-        : new MirrorStep.PlaceFile(source, path, state, moves && file != null && !file.isWhole());
+        : new MirrorStep.PlaceFile(
+            source, path, state, moves && file != null && !file.isWhole() && !file.late);
   }
 }

@@ -44,7 +44,7 @@ final class SourceRoot {
     }
   }
 
-  private boolean isRoot(FeedEvent event) {
+  boolean isRoot(FeedEvent event) {
     return event.path().equals(link.settings.source());
   }
 
@@ -71,8 +71,7 @@ final class SourceRoot {
   private CompletableFuture<Void> copy(FeedEvent listed, FeedReader feed) {
     EntryState state =
         snapshots.stateOfCopy(
-            listed.subject().file(),
-            Objects.requireNonNull(NamespaceReplay.detailOf(listed).state()));
+            listed, Objects.requireNonNull(NamespaceReplay.detailOf(listed).state()));
     if (state.equals(copied)) {
       return Link.done();
     }

@@ -6,6 +6,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.file.EntryState;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,8 +17,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Knows which directories of the source are snapshots. No retention applies to a snapshot, but its
- * copy is an ordinary directory, which is therefore exempted before it gets any entry.
+ * Knows which directories of the source are snapshots. No retention applies to a snapshot. Below
+ * feature level 9, its copy is an ordinary directory, which is therefore exempted before it gets
+ * any entry.
  */
 final class SourceSnapshots {
 
@@ -29,8 +31,23 @@ final class SourceSnapshots {
   }
 
   /** Returns the state that the copy of an entry must have. */
-  EntryState stateOfCopy(FileId source, EntryState state) {
-    return roots.contains(source) ? state.exempt() : state;
+  EntryState stateOfCopy(FeedEvent event, EntryState state) {
+    EntryState.Extras extras = link.inherits() ? state.extras() : null;
+    EntryState.InSnapshot snapshot = extras == null ? null : extras.snapshot();
+    if (extras == null || snapshot == null || event.path().equals(link.settings.source())) {
+      // The mirror's own directory must become writable with the promotion.
+      EntryState plain =
+          extras == null ? state : state.with(extras.with((EntryState.InSnapshot) null));
+      return roots.contains(event.subject().file()) ? plain.exempt() : plain;
+    }
+    String taken =
+        snapshot.source().isEmpty() ? null : link.settings.targetPathOf(snapshot.source());
+    return taken == null
+        ? state
+        : state.with(
+            extras.with(
+                new EntryState.InSnapshot(
+                    snapshot.saved(), taken, snapshot.createdMillis(), snapshot.keyPolicy())));
   }
 
   /**
@@ -62,6 +79,9 @@ final class SourceSnapshots {
     return refresh()
         .thenCompose(
             paths -> {
+              if (link.inherits()) {
+                return completedFuture(false);
+              }
               Set<String> copies = new TreeSet<>();
               paths.stream()
                   .map(link.settings::targetPathOf)

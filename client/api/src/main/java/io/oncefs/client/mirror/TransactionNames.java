@@ -50,11 +50,11 @@ final class TransactionNames {
    * These sequences may be ahead of the feed, but the first copy ends only after it has caught up
    * with them.
    */
-  CompletableFuture<Void> copyAll() {
+  CompletableFuture<Void> copyAll(boolean failback) {
     return atSource()
         .thenCompose(
             commits ->
-                (link.settings.failback() ? forgetLost(commits.keySet()) : Link.done())
+                (failback ? forgetLost(commits.keySet()) : Link.done())
                     .thenCompose(forgotten -> set(commits.values())));
   }
 

@@ -67,6 +67,7 @@ public final class ClusterSession implements AutoCloseable {
 
   private final EventLoop loop;
   private final MasterClient masters;
+  private final List<String> addresses;
   private final SharedLookups lookups;
   private final ClientContext context;
   private final LruCache<FileId, FileTail> tails;
@@ -91,6 +92,7 @@ public final class ClusterSession implements AutoCloseable {
       SessionSettings settings,
       SessionEvents events) {
     this.loop = host.newLoop("oncefs-client");
+    this.addresses = List.copyOf(masters);
     StallReporter stalls = new StallReporter(host.clock(), loop, events);
     this.masters =
         new MasterClient(
@@ -320,6 +322,11 @@ public final class ClusterSession implements AutoCloseable {
                 context,
                 chunks.get(file),
                 context.now() + Math.min(nanos, context.settings().requestNanos())));
+  }
+
+  /** Returns the addresses of the masters that it was created with. */
+  public List<String> masterAddresses() {
+    return addresses;
   }
 
   /** Returns the request timeout. */

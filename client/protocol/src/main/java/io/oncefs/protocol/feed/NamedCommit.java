@@ -8,13 +8,19 @@ import java.util.stream.Stream;
  *
  * @param aborted lower sequences of the name that were aborted, and so are never duplicates. They
  *     ascend, and are the last {@link #ABORTED_MAX} if there are more.
+ * @param owner the user who has claimed the name; empty if none has, or if that is not known
  */
-public record NamedCommit(String name, long sequence, List<Long> aborted) {
+public record NamedCommit(String name, long sequence, List<Long> aborted, String owner) {
 
   public static final int ABORTED_MAX = 100;
 
   public NamedCommit {
     aborted = List.copyOf(aborted);
+  }
+
+  /** Creates a commit of a name without an owner. */
+  public NamedCommit(String name, long sequence, List<Long> aborted) {
+    this(name, sequence, aborted, "");
   }
 
   /** Creates a commit that follows no aborted sequence. */
@@ -27,7 +33,10 @@ public record NamedCommit(String name, long sequence, List<Long> aborted) {
     List<Long> both =
         Stream.concat(aborted.stream(), later.aborted.stream()).distinct().sorted().toList();
     return new NamedCommit(
-        name, later.sequence, both.subList(Math.max(0, both.size() - ABORTED_MAX), both.size()));
+        name,
+        later.sequence,
+        both.subList(Math.max(0, both.size() - ABORTED_MAX), both.size()),
+        later.owner);
   }
 
   /** Returns its approximate encoded size. Stored totals of feeds depend on this formula. */

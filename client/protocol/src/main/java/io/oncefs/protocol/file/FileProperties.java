@@ -105,7 +105,8 @@ public record FileProperties(
 
     /**
      * Returns this attribute as a statement about one version of a file. Its value then starts with
-     * the file's id, length and modification time, each in decimal and followed by a space.
+     * the file's original id, length and modification time, each in decimal and followed by a
+     * space.
      */
     public Attribute boundTo(FileId file, long length, long modifiedMillis) {
       byte[] version =

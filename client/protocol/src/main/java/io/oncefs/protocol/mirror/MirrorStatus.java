@@ -1,5 +1,8 @@
 package io.oncefs.protocol.mirror;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of a mirror, as the target cluster records it. Times are the wall clock of its leading
  * master.
@@ -13,6 +16,7 @@ package io.oncefs.protocol.mirror;
  * @param problem why it cannot continue; empty if it can
  * @param silentMillis how long ago its process last reported; {@link #UNKNOWN} if the master does
  *     not say
+ * @param details {@link Details#NONE} if the master is of version 0.2.0
  */
 public record MirrorStatus(
     String path,
@@ -24,12 +28,88 @@ public record MirrorStatus(
     long skippedBytes,
     long skippedEntries,
     String problem,
-    long silentMillis) {
+    long silentMillis,
+    Details details) {
 
   public static final long UNKNOWN = -1;
 
   /** Leaves time for an election, and for a second process to take over. */
   public static final long STOPPED_AFTER_MILLIS = 30_000;
+
+  /**
+   * What masters say about a mirror since version 0.3.0.
+   *
+   * @param cluster null until a process has attached at feature level 9
+   * @param sourceMirror for a mirror that has changed its direction, the id of the one that it has
+   *     replaced on the other site; otherwise 0
+   * @param diverged the path of its directory of diverged data; empty if there is none
+   * @param late whether some copies are {@linkplain MirrorStep.Postpone postponed}
+   * @param incomplete the paths of the first of those, and of the entries that were moved in and
+   *     are not complete; empty in a list of all mirrors
+   */
+  public record Details(
+      long id,
+      @Nullable SourceCluster cluster,
+      SwitchStage stage,
+      long sourceMirror,
+      String diverged,
+      boolean late,
+      List<String> incomplete) {
+    public static final Details NONE =
+        new Details(0, null, SwitchStage.NONE, 0, "", false, List.of());
+
+    public static final int INCOMPLETE_MAX = 100;
+
+    public Details {
+      incomplete = List.copyOf(incomplete);
+    }
+
+    public Details withIncomplete(List<String> paths) {
+      return new Details(id, cluster, stage, sourceMirror, diverged, late, paths);
+    }
+  }
+
+  /** Creates a status without details. */
+  public MirrorStatus(
+      String path,
+      String source,
+      Phase phase,
+      MirrorStep.Progress progress,
+      long heartbeatMillis,
+      long currentMillis,
+      long skippedBytes,
+      long skippedEntries,
+      String problem,
+      long silentMillis) {
+    this(
+        path,
+        source,
+        phase,
+        progress,
+        heartbeatMillis,
+        currentMillis,
+        skippedBytes,
+        skippedEntries,
+        problem,
+        silentMillis,
+        Details.NONE);
+  }
+
+  /** Returns this status with other details. */
+  public MirrorStatus with(Details newDetails) {
+    return new MirrorStatus(
+        path,
+        source,
+        phase,
+        progress,
+        heartbeatMillis,
+        currentMillis,
+        skippedBytes,
+        skippedEntries,
+        problem,
+        silentMillis,
+        newDetails);
+  }
 
   /** Creates a status as it is stored, without regard to the present time. */
   public MirrorStatus(
@@ -67,13 +147,16 @@ public record MirrorStatus(
         skippedBytes,
         skippedEntries,
         problem,
-        Math.max(0, millis));
+        Math.max(0, millis),
+        details);
   }
 
   /** Returns what the mirror is doing. */
   public Activity activity() {
     if (phase == Phase.PROMOTING || phase == Phase.PROMOTED) {
       return phase == Phase.PROMOTING ? Activity.PROMOTING : Activity.PROMOTED;
+    } else if (details.stage().isSource()) {
+      return Activity.SWITCHING;
     } else if (!problem.isEmpty()) {
       return Activity.FAILING;
     } else if (silentMillis >= STOPPED_AFTER_MILLIS) {
@@ -84,7 +167,7 @@ public record MirrorStatus(
 
   /** Returns whether the first copy is complete, and that of everything that was moved in. */
   public boolean isComplete() {
-    return phase != Phase.COPYING && !progress.listing();
+    return phase != Phase.COPYING && !progress.listing() && !details.late();
   }
 
   /** What operators are told, which the public {@code MirrorInfo.State} describes. */
@@ -94,7 +177,8 @@ public record MirrorStatus(
     PROMOTING,
     PROMOTED,
     FAILING,
-    STOPPED
+    STOPPED,
+    SWITCHING
   }
 
   /** A mirror only moves forward through these phases. */

@@ -1,10 +1,14 @@
 package io.oncefs.protocol.mirror;
 
 import io.oncefs.common.FileId;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.feed.FeedPosition;
 import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.file.EntryState;
 import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.file.Revisions;
+import io.oncefs.protocol.security.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +17,51 @@ import org.jspecify.annotations.Nullable;
  * Paths are relative to the mirror's directory: empty for that directory, and otherwise beginning
  * with a slash. A step for a file that has no copy does nothing.
  */
-public sealed interface MirrorStep {
+public sealed interface MirrorStep
+    permits SwitchStep,
+        MirrorStep.RecordDetails,
+        MirrorStep.Attach,
+        MirrorStep.Heartbeat,
+        MirrorStep.Report,
+        MirrorStep.Progress,
+        MirrorStep.Activate,
+        MirrorStep.Cut,
+        MirrorStep.Trim,
+        MirrorStep.Inherit,
+        MirrorStep.Reuse,
+        MirrorStep.Postpone,
+        MirrorStep.Release,
+        MirrorStep.Settle,
+        MirrorStep.PlaceFile,
+        MirrorStep.PlaceDirectory,
+        MirrorStep.RemoveFile,
+        MirrorStep.RemoveDirectory,
+        MirrorStep.ClearStaging,
+        MirrorStep.Begin,
+        MirrorStep.SetNames,
+        MirrorStep.ForgetNames,
+        MirrorStep.SetRules,
+        MirrorStep.Promote {
   /** Returns whether only the mirror's current session may take this step. */
   default boolean needsSession() {
     return !(this instanceof RecordDetails
         || this instanceof Attach
         || this instanceof Report
+        || this instanceof SetRules
         || this instanceof Promote);
+  }
+
+  /** Returns whether masters below feature level 9 would refuse it, or apply it differently. */
+  default boolean needsLevel9() {
+    return (this instanceof Attach attach && attach.cluster() != null)
+        || (this instanceof Heartbeat heartbeat && !heartbeat.problem().isEmpty())
+        || (this instanceof Activate activate && activate.copyOf() != null)
+        || this instanceof Inherit
+        || this instanceof Reuse
+        || this instanceof Postpone
+        || this instanceof Release
+        || this instanceof ForgetNames
+        || this instanceof SetRules;
   }
 
   /**
@@ -36,16 +78,31 @@ public sealed interface MirrorStep {
    * @param source the mirrored directory's path on the source cluster
    * @param start where a new mirror begins in the source's feed
    * @param failback whether the session may lower the sequences that names had before the mirror
+   * @param cluster null if the target is below feature level 9, or the process is of version 0.2.0
    */
-  record Attach(long holder, String source, FeedPosition start, boolean failback)
-      implements MirrorStep {}
+  record Attach(
+      long holder,
+      String source,
+      FeedPosition start,
+      boolean failback,
+      @Nullable SourceCluster cluster)
+      implements MirrorStep {
+    public Attach(long holder, String source, FeedPosition start, boolean failback) {
+      this(holder, source, start, failback, null);
+    }
+  }
 
   /**
    * Renews the holder's lease.
    *
    * @param lagMillis the target has everything that the source had this long ago; -1 if unknown
+   * @param problem why some files cannot be copied; empty if all can
    */
-  record Heartbeat(long lagMillis) implements MirrorStep {}
+  record Heartbeat(long lagMillis, String problem) implements MirrorStep {
+    public Heartbeat(long lagMillis) {
+      this(lagMillis, "");
+    }
+  }
 
   /** Records why the mirror cannot continue, until its next heartbeat. */
   record Report(String problem) implements MirrorStep {}
@@ -62,8 +119,14 @@ public sealed interface MirrorStep {
    *
    * @param options with which a missing copy is created in the staging directory; null to create
    *     none
+   * @param copyOf what the source is itself a copy of; null if that is not known
    */
-  record Activate(FileId source, @Nullable FileOptions options) implements MirrorStep {}
+  record Activate(FileId source, @Nullable FileOptions options, EntryState.@Nullable CopyOf copyOf)
+      implements MirrorStep {
+    public Activate(FileId source, @Nullable FileOptions options) {
+      this(source, options, null);
+    }
+  }
 
   /**
    * Follows the source's truncations up to this number, which have left {@code length} bytes
@@ -77,6 +140,32 @@ public sealed interface MirrorStep {
    * @param skippedBytes how many bytes the source dropped before they could be copied
    */
   record Trim(FileId source, long offset, long skippedBytes) implements MirrorStep {}
+
+  /**
+   * Gives a copy the truncations and revisions of its source, so that stored offsets and ETags are
+   * valid on both sites. It must precede the bytes of each new revision.
+   */
+  record Inherit(FileId source, FileLayout.Truncations truncations, Revisions revisions)
+      implements MirrorStep {}
+
+  /**
+   * In a reversed mirror, extends a copy by the bytes that the old tree's file shares with the
+   * source.
+   *
+   * @param length a length that the source had with the inherited revisions
+   */
+  record Reuse(FileId source, long length) implements MirrorStep {}
+
+  /**
+   * Marks a copy as late: the mirror continues without it, and is incomplete meanwhile. A late copy
+   * that is to get a new path waits in the staging directory.
+   */
+  record Postpone(FileId source) implements MirrorStep {}
+
+  /**
+   * Ends the postponement of a copy that has caught up, and moves it to the path that it waits for.
+   */
+  record Release(FileId source) implements MirrorStep {}
 
   /**
    * Seals a copy that has all the bytes and writers of a source without an open tail.
@@ -146,7 +235,27 @@ public sealed interface MirrorStep {
   }
 
   /**
-   * Ends the mirror for good, and makes its tree writable.
+   * Sets one kind of the S3 gateway's rules for a bucket in the tree. See {@link BucketRuleFiles}.
+   *
+   * @param permissions those of each component of the rules' path on the source
+   * @param attributes empty to remove the rules
+   */
+  record SetRules(
+      String bucket,
+      boolean secure,
+      String kind,
+      List<Permission> permissions,
+      List<Attribute> attributes)
+      implements MirrorStep {
+    public SetRules {
+      permissions = List.copyOf(permissions);
+      attributes = List.copyOf(attributes);
+    }
+  }
+
+  /**
+   * Ends the mirror for good, and makes its tree writable. A switchover sends the mirror's id as
+   * the session, and anybody else sends 0.
    *
    * @param force whether to do so although the first copy is incomplete
    */

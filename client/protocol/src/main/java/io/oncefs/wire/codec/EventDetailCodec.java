@@ -2,15 +2,21 @@ package io.oncefs.wire.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.file.EntryState;
 import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.security.User;
+import io.oncefs.wire.proto.CopyOfProto;
+import io.oncefs.wire.proto.EntryExtrasProto;
 import io.oncefs.wire.proto.EntryStateProto;
 import io.oncefs.wire.proto.EventDetailProto;
 import io.oncefs.wire.proto.NamedCommitProto;
+import java.util.Optional;
 
 /** Converts the details of events to and from Protobuf. The masters store them in this form too. */
 public final class EventDetailCodec {
@@ -59,6 +65,7 @@ public final class EventDetailCodec {
         .setName(commit.name())
         .setSequence(commit.sequence())
         .addAllAborted(commit.aborted())
+        .setOwner(commit.owner())
         .build();
   }
 
@@ -71,7 +78,8 @@ public final class EventDetailCodec {
             NamedCommit.ABORTED_MAX,
             "aborted sequences",
             from.getAbortedList(),
-            sequence -> sequence));
+            sequence -> sequence),
+        FieldChecks.text(Limits.TEXT_BYTES_MAX, "owner of a name", from.getOwner()));
   }
 
   static EntryStateProto write(EntryState state) {
@@ -85,6 +93,10 @@ public final class EventDetailCodec {
     Retention retention = state.retention();
     if (retention != null) {
       to.setRetention(PropertiesCodec.write(retention));
+    }
+    EntryState.Extras extras = state.extras();
+    if (extras != null) {
+      to.setExtras(write(extras));
     }
     User user = state.retentionUser();
     return (user == null
@@ -101,6 +113,55 @@ public final class EventDetailCodec {
         from.hasRetention() ? PropertiesCodec.read(from.getRetention()) : null,
         from.getRetentionUser().isEmpty()
             ? null
-            : new User(from.getRetentionUser(), from.getRetentionGroupsList(), false, false));
+            : new User(from.getRetentionUser(), from.getRetentionGroupsList(), false, false),
+        from.hasExtras() ? read(from.getExtras()) : null);
+  }
+
+  private static EntryExtrasProto write(EntryState.Extras extras) {
+    EntryExtrasProto.Builder to = EntryExtrasProto.newBuilder();
+    Optional.ofNullable(extras.quota())
+        .ifPresent(quota -> to.setQuota(PropertiesCodec.write(quota.names(), quota.bytes())));
+    Optional.ofNullable(extras.policy()).map(PropertiesCodec::write).ifPresent(to::setPolicy);
+    Optional.ofNullable(extras.copyOf()).map(EventDetailCodec::write).ifPresent(to::setCopyOf);
+    EntryState.InSnapshot snapshot = extras.snapshot();
+    if (snapshot != null) {
+      EntryExtrasProto.InSnapshot.Builder entry =
+          to.getSnapshotBuilder()
+              .setSource(snapshot.source())
+              .setCreatedMillis(snapshot.createdMillis());
+      Optional.ofNullable(snapshot.saved()).map(PropertiesCodec::write).ifPresent(entry::setSaved);
+      Optional.ofNullable(snapshot.keyPolicy())
+          .map(PropertiesCodec::write)
+          .ifPresent(entry::setKeyPolicy);
+    }
+    return to.build();
+  }
+
+  private static EntryState.Extras read(EntryExtrasProto from) {
+    EntryExtrasProto.InSnapshot entry = from.getSnapshot();
+    return new EntryState.Extras(
+        from.hasQuota()
+            ? new FileProperties.Quota(from.getQuota().getNames(), from.getQuota().getBytes())
+            : null,
+        from.hasPolicy() ? PropertiesCodec.read(from.getPolicy()) : null,
+        from.hasSnapshot()
+            ? new EntryState.InSnapshot(
+                entry.hasSaved() ? PropertiesCodec.read(entry.getSaved()) : null,
+                entry.getSource(),
+                entry.getCreatedMillis(),
+                entry.hasKeyPolicy() ? PropertiesCodec.read(entry.getKeyPolicy()) : null)
+            : null,
+        from.hasCopyOf() ? read(from.getCopyOf()) : null);
+  }
+
+  static CopyOfProto write(EntryState.CopyOf copyOf) {
+    return CopyOfProto.newBuilder()
+        .setMirror(copyOf.mirror())
+        .setSource(copyOf.source().value())
+        .build();
+  }
+
+  static EntryState.CopyOf read(CopyOfProto from) {
+    return new EntryState.CopyOf(from.getMirror(), new FileId(from.getSource()));
   }
 }

@@ -77,7 +77,8 @@ final class FeedCodec {
               .setPath(each.path())
               .setRetention(PropertiesCodec.write(each.retention()))
               .setEvents(each.events())
-              .setBytes(each.bytes()));
+              .setBytes(each.bytes())
+              .setMirrored(each.mirrored()));
     }
     return to.build();
   }
@@ -94,7 +95,8 @@ final class FeedCodec {
                     each.getPath(),
                     PropertiesCodec.read(each.getRetention()),
                     each.getEvents(),
-                    each.getBytes())));
+                    each.getBytes(),
+                    each.getMirrored())));
   }
 
   private static FeedEventProto write(FeedEvent event) {

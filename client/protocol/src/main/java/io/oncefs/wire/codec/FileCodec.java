@@ -26,6 +26,7 @@ import io.oncefs.wire.proto.FileStatusProto;
 import io.oncefs.wire.proto.RevisionsProto;
 import io.oncefs.wire.proto.ServerDutyProto;
 import io.oncefs.wire.proto.ServerInfoProto;
+import java.util.List;
 
 /** Converts the masters' information on files, chunks and servers to and from Protobuf. */
 final class FileCodec {
@@ -136,15 +137,30 @@ final class FileCodec {
         : ACCESS.read(access);
   }
 
+  static List<CutProto> write(Truncations truncations) {
+    return truncations.cuts().stream()
+        .map(cut -> CutProto.newBuilder().setNumber(cut.number()).setLength(cut.length()).build())
+        .toList();
+  }
+
+  static Truncations readCuts(List<CutProto> cuts) {
+    return new Truncations(
+        FieldChecks.list(
+            0,
+            Truncations.CUTS_MAX,
+            "cuts",
+            cuts,
+            cut ->
+                new Cut(cut.getNumber(), FieldChecks.notNegative("cut.length", cut.getLength()))));
+  }
+
   static FileLayoutProto write(FileLayout layout) {
     FileLayoutProto.Builder message =
         FileLayoutProto.newBuilder()
             .setFirstOffset(layout.firstOffset())
             .setSealedLength(layout.sealedLength())
             .setFinished(layout.finished());
-    for (Cut cut : layout.truncations().cuts()) {
-      message.addCuts(CutProto.newBuilder().setNumber(cut.number()).setLength(cut.length()));
-    }
+    message.addAllCuts(write(layout.truncations()));
     if (!layout.revisions().equals(Revisions.NONE)) {
       message.setRevisions(write(layout.revisions()));
     }
@@ -160,15 +176,7 @@ final class FileCodec {
         FieldChecks.notNegative("layout.first_offset", layout.getFirstOffset()),
         FieldChecks.notNegative("layout.sealed_length", layout.getSealedLength()),
         layout.getFinished(),
-        new Truncations(
-            FieldChecks.list(
-                0,
-                Truncations.CUTS_MAX,
-                "cuts",
-                layout.getCutsList(),
-                cut ->
-                    new Cut(
-                        cut.getNumber(), FieldChecks.notNegative("cut.length", cut.getLength())))),
+        readCuts(layout.getCutsList()),
         layout.hasLastChunk() ? read(layout.getLastChunk()) : null,
         read(layout.getRevisions()));
   }

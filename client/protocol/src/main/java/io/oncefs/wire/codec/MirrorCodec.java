@@ -8,21 +8,29 @@ import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.mirror.MirrorCopy;
 import io.oncefs.protocol.mirror.MirrorStatus;
+import io.oncefs.protocol.mirror.SourceCluster;
+import io.oncefs.protocol.mirror.SwitchStage;
 import io.oncefs.wire.proto.CommitsReply;
 import io.oncefs.wire.proto.CopiesReply;
 import io.oncefs.wire.proto.ListCommitsRequest;
 import io.oncefs.wire.proto.ListCopiesRequest;
 import io.oncefs.wire.proto.MirrorChangeRequest;
+import io.oncefs.wire.proto.MirrorDetailsProto;
 import io.oncefs.wire.proto.MirrorPhaseProto;
 import io.oncefs.wire.proto.MirrorStatusProto;
 import io.oncefs.wire.proto.MirrorsReply;
 import io.oncefs.wire.proto.RequestIdProto;
+import io.oncefs.wire.proto.SwitchStageProto;
 
 /** Converts the requests and replies of mirrors to and from Protobuf. */
 final class MirrorCodec {
   private static final EnumMapping<MirrorStatus.Phase, MirrorPhaseProto> PHASE =
       new EnumMapping<>(
           "phase of a mirror", MirrorStatus.Phase.class, MirrorPhaseProto.class, "MIRROR_PHASE_");
+
+  private static final EnumMapping<SwitchStage, SwitchStageProto> STAGE =
+      new EnumMapping<>(
+          "stage of a switch", SwitchStage.class, SwitchStageProto.class, "SWITCH_STAGE_");
 
   private MirrorCodec() {}
 
@@ -49,6 +57,7 @@ final class MirrorCodec {
         .setPath(request.path())
         .addAllSources(request.sources().stream().map(FileId::value).toList())
         .setStartAfter(request.startAfter())
+        .setSettledToo(request.settledToo())
         .build();
   }
 
@@ -56,7 +65,8 @@ final class MirrorCodec {
     return new MasterRequest.ListCopies(
         FieldChecks.path(from.getPath()),
         FieldChecks.list(0, Limits.PAGE_MAX, "sources", from.getSourcesList(), FileId::new),
-        FieldChecks.within(0, Long.MAX_VALUE - 1, "list_copies.start_after", from.getStartAfter()));
+        FieldChecks.within(0, Long.MAX_VALUE - 1, "list_copies.start_after", from.getStartAfter()),
+        from.getSettledToo());
   }
 
   static ListCommitsRequest write(MasterRequest.ListCommits request) {
@@ -85,6 +95,9 @@ final class MirrorCodec {
               .setSkippedBytes(each.skippedBytes())
               .setSkippedEntries(each.skippedEntries())
               .setProblem(each.problem());
+      if (!each.details().equals(MirrorStatus.Details.NONE)) {
+        status.setDetails(write(each.details()));
+      }
       if (each.silentMillis() != MirrorStatus.UNKNOWN) {
         status.setSilentMillis(each.silentMillis());
       }
@@ -109,18 +122,52 @@ final class MirrorCodec {
         from.getSkippedBytes(),
         from.getSkippedEntries(),
         from.getProblem(),
-        from.hasSilentMillis() ? from.getSilentMillis() : MirrorStatus.UNKNOWN);
+        from.hasSilentMillis() ? from.getSilentMillis() : MirrorStatus.UNKNOWN,
+        from.hasDetails() ? read(from.getDetails()) : MirrorStatus.Details.NONE);
+  }
+
+  private static MirrorDetailsProto write(MirrorStatus.Details details) {
+    MirrorDetailsProto.Builder to =
+        MirrorDetailsProto.newBuilder()
+            .setId(details.id())
+            .setStage(STAGE.write(details.stage()))
+            .setSourceMirror(details.sourceMirror())
+            .setDiverged(details.diverged())
+            .setLate(details.late())
+            .addAllIncomplete(details.incomplete());
+    SourceCluster cluster = details.cluster();
+    return (cluster == null ? to : to.setCluster(SwitchStepCodec.write(cluster))).build();
+  }
+
+  private static MirrorStatus.Details read(MirrorDetailsProto from) {
+    return new MirrorStatus.Details(
+        from.getId(),
+        from.hasCluster() ? SwitchStepCodec.read(from.getCluster()) : null,
+        STAGE.read(from.getStage()),
+        from.getSourceMirror(),
+        from.getDiverged(),
+        from.getLate(),
+        from.getIncompleteList());
   }
 
   static CopiesReply write(MasterReply.Copies reply) {
     CopiesReply.Builder to = CopiesReply.newBuilder();
     for (MirrorCopy each : reply.copies()) {
-      to.addCopiesBuilder()
-          .setSource(each.source().value())
-          .setFile(FileCodec.write(each.file()))
-          .setTruncations(each.truncations())
-          .setSettledChunk(each.settledChunk())
-          .setRemoved(each.removed());
+      MirrorCopy.State state = each.state();
+      CopiesReply.Copy.Builder copy =
+          to.addCopiesBuilder()
+              .setSource(each.source().value())
+              .setFile(FileCodec.write(each.file()))
+              .setTruncations(each.truncations())
+              .setSettledChunk(each.settledChunk())
+              .setRemoved(each.removed())
+              .setLate(state.late())
+              .setHeld(state.held())
+              .setOwnTruncations(state.ownTruncations())
+              .setOwnLastChunk(state.ownLastChunk());
+      if (state.reusableFrom() >= 0) {
+        copy.setReusableFrom(state.reusableFrom());
+      }
     }
     return to.build();
   }
@@ -138,7 +185,13 @@ final class MirrorCodec {
                     FileCodec.read(each.getFile()),
                     each.getTruncations(),
                     each.getSettledChunk(),
-                    each.getRemoved())));
+                    each.getRemoved(),
+                    new MirrorCopy.State(
+                        each.getLate(),
+                        each.getHeld(),
+                        each.hasReusableFrom() ? each.getReusableFrom() : -1,
+                        each.getOwnTruncations(),
+                        each.getOwnLastChunk()))));
   }
 
   static CommitsReply write(MasterReply.Commits reply) {

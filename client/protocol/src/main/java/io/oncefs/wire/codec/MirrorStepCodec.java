@@ -7,11 +7,15 @@ import io.oncefs.common.Limits;
 import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.SourceCluster;
+import io.oncefs.protocol.mirror.SwitchStep;
 import io.oncefs.wire.proto.MirrorProgressProto;
 import io.oncefs.wire.proto.MirrorStepProto;
 import io.oncefs.wire.proto.NamedCommitProto;
+import io.oncefs.wire.proto.SourceClusterProto;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the steps of mirrors to and from Protobuf. The masters store some in this form too. */
@@ -23,7 +27,7 @@ public final class MirrorStepCodec {
   }
 
   /**
-   * Decodes what {@link #encode} returned.
+   * Decodes what {@link #encode(MirrorStep)} returned.
    *
    * @throws IllegalArgumentException if the bytes are something else
    */
@@ -32,6 +36,23 @@ public final class MirrorStepCodec {
       return read(MirrorStepProto.parseFrom(bytes));
     } catch (InvalidProtocolBufferException malformed) {
       throw new IllegalArgumentException("the step of a mirror is malformed", malformed);
+    }
+  }
+
+  public static ByteString encode(SourceCluster cluster) {
+    return SwitchStepCodec.write(cluster).toByteString();
+  }
+
+  /**
+   * Decodes what {@link #encode(SourceCluster)} returned.
+   *
+   * @throws IllegalArgumentException if the bytes are something else
+   */
+  public static SourceCluster decodeCluster(ByteString bytes) {
+    try {
+      return SwitchStepCodec.read(SourceClusterProto.parseFrom(bytes));
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalArgumentException("the source of a mirror is malformed", malformed);
     }
   }
 
@@ -45,8 +66,12 @@ public final class MirrorStepCodec {
           .setSource(attach.source())
           .setStart(FeedCodec.write(attach.start()))
           .setFailback(attach.failback());
+      Optional.ofNullable(attach.cluster())
+          .map(SwitchStepCodec::write)
+          .ifPresent(to.getAttachBuilder()::setCluster);
     } else if (step instanceof MirrorStep.Heartbeat heartbeat) {
-      to.setHeartbeatLagMillis(heartbeat.lagMillis());
+      to.setHeartbeatLagMillis(heartbeat.lagMillis())
+          .setHeartbeatProblem(FieldChecks.clipped(heartbeat.problem()));
     } else if (step instanceof MirrorStep.Report report) {
       to.setReport(FieldChecks.clipped(report.problem()));
     } else if (step instanceof MirrorStep.Progress progress) {
@@ -58,6 +83,9 @@ public final class MirrorStepCodec {
           .setReplication(options.replication())
           .setMinimumReplicas(options.minimumReplicas())
           .setChunkBytes(options.chunkBytes());
+      Optional.ofNullable(activate.copyOf())
+          .map(EventDetailCodec::write)
+          .ifPresent(to.getActivateBuilder()::setCopyOf);
     } else if (step instanceof MirrorStep.Cut cut) {
       to.setSource(cut.source().value())
           .getCutBuilder()
@@ -102,6 +130,26 @@ public final class MirrorStepCodec {
       to.getForgetNamesBuilder()
           .setFeed(FeedCodec.write(forget.feed()))
           .addAllNames(forget.names());
+    } else if (step instanceof MirrorStep.Inherit inherit) {
+      to.setSource(inherit.source().value())
+          .getInheritBuilder()
+          .addAllCuts(FileCodec.write(inherit.truncations()))
+          .setRevisions(FileCodec.write(inherit.revisions()));
+    } else if (step instanceof MirrorStep.Reuse reuse) {
+      to.setSource(reuse.source().value()).setReuseLength(reuse.length());
+    } else if (step instanceof MirrorStep.Postpone postpone) {
+      to.setSource(postpone.source().value()).setPostpone(true);
+    } else if (step instanceof MirrorStep.Release release) {
+      to.setSource(release.source().value()).setRelease(true);
+    } else if (step instanceof MirrorStep.SetRules rules) {
+      to.getSetRulesBuilder()
+          .setBucket(rules.bucket())
+          .setSecure(rules.secure())
+          .setKind(rules.kind())
+          .addAllPermissions(rules.permissions().stream().map(SecurityCodec::write).toList())
+          .addAllAttributes(PropertiesCodec.write(rules.attributes()));
+    } else if (step instanceof SwitchStep switching) {
+      to.setSwitchSites(SwitchStepCodec.write(switching));
     } else {
       to.setPromoteWithForce(((MirrorStep.Promote) step).force());
     }
@@ -116,13 +164,25 @@ public final class MirrorStepCodec {
               from.getAttach().getHolder(),
               FieldChecks.path(from.getAttach().getSource()),
               FeedCodec.read(from.getAttach().getStart()),
-              from.getAttach().getFailback());
-      case HEARTBEAT_LAG_MILLIS -> new MirrorStep.Heartbeat(from.getHeartbeatLagMillis());
+              from.getAttach().getFailback(),
+              from.getAttach().hasCluster()
+                  ? SwitchStepCodec.read(from.getAttach().getCluster())
+                  : null);
+      case HEARTBEAT_LAG_MILLIS ->
+          new MirrorStep.Heartbeat(
+              from.getHeartbeatLagMillis(),
+              FieldChecks.text(Limits.TEXT_BYTES_MAX, "problem", from.getHeartbeatProblem()));
       case REPORT ->
           new MirrorStep.Report(
               FieldChecks.text(Limits.TEXT_BYTES_MAX, "problem", from.getReport()));
       case PROGRESS -> readProgress(from.getProgress());
-      case ACTIVATE -> new MirrorStep.Activate(source(from), read(from.getActivate()));
+      case ACTIVATE ->
+          new MirrorStep.Activate(
+              source(from),
+              read(from.getActivate()),
+              from.getActivate().hasCopyOf()
+                  ? EventDetailCodec.read(from.getActivate().getCopyOf())
+                  : null);
       case CUT ->
           new MirrorStep.Cut(
               source(from),
@@ -169,6 +229,30 @@ public final class MirrorStepCodec {
                   "transaction names",
                   from.getForgetNames().getNamesList(),
                   TransactionCodec::name));
+      case INHERIT ->
+          new MirrorStep.Inherit(
+              source(from),
+              FileCodec.readCuts(from.getInherit().getCutsList()),
+              FileCodec.read(from.getInherit().getRevisions()));
+      case REUSE_LENGTH ->
+          new MirrorStep.Reuse(
+              source(from), FieldChecks.notNegative("reuse_length", from.getReuseLength()));
+      case POSTPONE -> new MirrorStep.Postpone(source(from));
+      case RELEASE -> new MirrorStep.Release(source(from));
+      case SET_RULES ->
+          new MirrorStep.SetRules(
+              FieldChecks.path(from.getSetRules().getBucket()),
+              from.getSetRules().getSecure(),
+              FieldChecks.text(
+                  Limits.NAME_BYTES_MAX, "kind of rules", from.getSetRules().getKind()),
+              FieldChecks.list(
+                  0,
+                  Limits.PATH_DEPTH_MAX,
+                  "permissions",
+                  from.getSetRules().getPermissionsList(),
+                  SecurityCodec::read),
+              PropertiesCodec.read(from.getSetRules().getAttributesList()));
+      case SWITCH_SITES -> SwitchStepCodec.read(from.getSwitchSites());
       case PROMOTE_WITH_FORCE -> new MirrorStep.Promote(from.getPromoteWithForce());
       case STEP_NOT_SET ->
           throw new IllegalArgumentException(

@@ -125,7 +125,7 @@ final class PropertiesCodec {
             FieldChecks.path(from.getPolicyPath())));
   }
 
-  private static SavedPropertiesProto write(Saved saved) {
+  static SavedPropertiesProto write(Saved saved) {
     SavedPropertiesProto.Builder to =
         SavedPropertiesProto.newBuilder()
             .setFinished(saved.finished())
@@ -145,7 +145,7 @@ final class PropertiesCodec {
     return to.build();
   }
 
-  private static Saved read(SavedPropertiesProto from) {
+  static Saved read(SavedPropertiesProto from) {
     return new Saved(
         from.getFinished(),
         from.hasRetention() ? read(from.getRetention()) : null,

@@ -11,6 +11,7 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.client.TokenInfo;
 import io.oncefs.client.TokenRequest;
 import io.oncefs.ops.pki.PkiDirectory;
+import io.oncefs.protocol.mirror.BucketRuleFiles;
 import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.Entropy;
 import io.oncefs.runtime.real.SystemEntropy;
@@ -68,7 +69,7 @@ public final class AccessKeys {
    * it. Rules from before a move to TLS do not carry over, because nothing has proved their users.
    */
   public static String rulesDirectory(boolean secure) {
-    return (secure ? KEYS : HOME) + "/rules";
+    return BucketRuleFiles.directory(secure);
   }
 
   /**

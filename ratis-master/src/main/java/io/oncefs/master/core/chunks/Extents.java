@@ -96,15 +96,40 @@ public final class Extents {
   public FileRow append(FileRow target, List<FileRow> sources) {
     FileRow next = target;
     if (sources.stream().anyMatch(source -> source.sealedLength() > source.edits().firstOffset())) {
-      // An empty chunk at the end could sort after the extent that starts at the same offset.
-      for (FileExtent empty :
-          index.extentsFrom(
-              new ExtentKey(target.id(), target.sealedLength(), 0), Integer.MAX_VALUE)) {
-        next = drop(next, empty);
-      }
+      next = dropEmptyEnd(target);
     }
     for (FileRow source : sources) {
       next = borrow(next, source, readable(source));
+    }
+    return store(next);
+  }
+
+  /** An empty chunk at the end could sort after the extent that starts at the same offset. */
+  private FileRow dropEmptyEnd(FileRow file) {
+    FileRow next = file;
+    for (FileExtent empty :
+        index.extentsFrom(new ExtentKey(file.id(), file.sealedLength(), 0), Integer.MAX_VALUE)) {
+      next = drop(next, empty);
+    }
+    return next;
+  }
+
+  /**
+   * Extends a file without an open tail towards a length, by the bytes that another file has at the
+   * same offsets. Those must be sealed and readable. It adds at most {@code max} extents.
+   */
+  public FileRow extend(FileRow target, FileRow source, long length, int max) {
+    FileRow next = dropEmptyEnd(target);
+    for (FileExtent each : index.extents(source.id(), target.sealedLength(), max)) {
+      long skipped = next.sealedLength() - each.start();
+      if (skipped >= 0) {
+        next =
+            borrow(
+                next,
+                each.chunk().id(),
+                each.span().offset() + skipped,
+                Math.min(each.end(), length) - next.sealedLength());
+      }
     }
     return store(next);
   }

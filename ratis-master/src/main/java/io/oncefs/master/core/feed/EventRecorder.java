@@ -3,7 +3,6 @@ package io.oncefs.master.core.feed;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.feed.FeedIndex.EventKey;
-import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.Counters;
@@ -208,7 +207,10 @@ public final class EventRecorder {
         new PermissionIndex(rows).of(row),
         new PropertyIndex(rows).attributes(row.id()),
         retention == null ? null : retention.retention(),
-        retention == null ? null : rows.rows(NamespaceTables.RETENTION_USERS).get(row.id()));
+        retention == null ? null : rows.rows(NamespaceTables.RETENTION_USERS).get(row.id()),
+        Counters.level(rows).includes(FeatureLevel.V9)
+            ? new PropertyIndex(rows).extrasOf(row)
+            : null);
   }
 
   private void changed(Kind kind, FileRow row, Subject subject) {
@@ -251,18 +253,18 @@ public final class EventRecorder {
 
   private FeedEvent.Detail forCopyOf(FeedRow feed, FileId file, FeedEvent.Detail detail) {
     EntryState state = detail.state();
-    if (state == null
-        || state.retentionUser() == null
-        || !Counters.level(tables::table).includes(FeatureLevel.V9)) {
+    if (state == null || !Counters.level(tables::table).includes(FeatureLevel.V9)) {
       return detail;
     }
-    FileTree tree = permissions.tree();
-    return new FeedEvent.Detail(
-        detail.truncations(),
-        detail.commit(),
-        new PropertyIndex(tables::table)
-            .withinCopyOf(tree.existing(feed.directory()), tree.existing(file), state),
-        detail.mirrored());
+    PropertyIndex properties = new PropertyIndex(tables::table);
+    FileRow top = permissions.tree().existing(feed.directory());
+    EntryState copied =
+        file.equals(top.id())
+            ? properties.withInheritedPolicy(top, state)
+            : state.retentionUser() == null
+                ? state
+                : properties.withinCopyOf(top, permissions.tree().existing(file), state);
+    return new FeedEvent.Detail(detail.truncations(), detail.commit(), copied, detail.mirrored());
   }
 
   /**

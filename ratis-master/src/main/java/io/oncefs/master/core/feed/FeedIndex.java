@@ -107,7 +107,9 @@ public final class FeedIndex {
     for (FeedRow each : all()) {
       String path = each.retired() ? null : new FileTree(rows).pathOf(each.directory());
       if (path != null) {
-        entries.add(new MasterReply.FeedEntry(path, each.retention(), each.events(), each.bytes()));
+        entries.add(
+            new MasterReply.FeedEntry(
+                path, each.retention(), each.events(), each.bytes(), each.detailed()));
       }
     }
     return new MasterReply.Feeds(entries);

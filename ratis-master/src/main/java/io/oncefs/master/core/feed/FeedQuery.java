@@ -23,6 +23,7 @@ import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedListing;
 import io.oncefs.protocol.feed.FeedPosition;
 import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.mirror.SiteLocalPaths;
 import io.oncefs.protocol.security.User;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,7 +129,7 @@ public final class FeedQuery {
   }
 
   private MasterReply read(FeedRow feed, FilePath top, long from) {
-    EventFilter filter = new EventFilter(top, path, user, this::isStaged);
+    EventFilter filter = new EventFilter(top, path, user, this::isHidden);
     long next = from;
     if (request.detailed() && !(feed.detailed() && top.equals(path))) {
       return expired("it is not from the feed of a mirror of this directory");
@@ -194,7 +195,7 @@ public final class FeedQuery {
     }
     String prefix = at.equals("/") ? at : at + "/";
     for (FileRow each : entries.subList(0, Math.min(entries.size(), request.max()))) {
-      if (!isStaged(prefix + each.name())) {
+      if (!isHidden(prefix + each.name())) {
         events.add(existing(each, prefix + each.name(), next, each.directory()));
       }
     }
@@ -203,12 +204,16 @@ public final class FeedQuery {
         : null;
   }
 
+  private boolean isHidden(String entry) {
+    return request.detailed()
+        ? SiteLocalPaths.contains(entry) && !SiteLocalPaths.contains(path.text())
+        : isStaged(entry);
+  }
+
   /** Returns whether a path lies in the staging directory of a mirror, which only mirrors see. */
   private boolean isStaged(String entry) {
     String marker = "/" + MirrorRow.STAGING_PREFIX;
-    for (int at = entry.indexOf(marker);
-        at >= 0 && !request.detailed();
-        at = entry.indexOf(marker, at + 1)) {
+    for (int at = entry.indexOf(marker); at >= 0; at = entry.indexOf(marker, at + 1)) {
       String directory = at == 0 ? "/" : entry.substring(0, at);
       MirrorIndex.Enclosing mirror =
           FilePath.problemWith(directory) == null ? new MirrorIndex(rows).at(directory) : null;
@@ -223,7 +228,7 @@ public final class FeedQuery {
     EntryState state = EventRecorder.stateOf(rows, row);
     PropertyIndex properties = new PropertyIndex(rows);
     if (at.equals(path.text())) {
-      return properties.withInheritedRetention(row, state);
+      return properties.withInheritedPolicy(row, properties.withInheritedRetention(row, state));
     }
     return state.retentionUser() == null
         ? state

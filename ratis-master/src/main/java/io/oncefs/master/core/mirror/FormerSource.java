@@ -11,6 +11,7 @@ import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.feed.FeedPosition;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,34 +20,47 @@ final class FormerSource {
 
   private final RowSource rows;
   private final FileTree tree;
-  private final FileId directory;
+  private final List<FileId> directories;
 
   /** Finds the tree by its feed. A metadata restore gives that another id, but keeps its start. */
   FormerSource(RowSource rows, FeedPosition feed) throws StepRefused {
     this.rows = rows;
     this.tree = new FileTree(rows);
-    this.directory =
-        new FeedIndex(rows)
-            .all().stream()
-                .filter(each -> each.end().startedMillis() == feed.startedMillis())
-                .min(Comparator.comparing(each -> each.id() != feed.feed()))
-                .orElseThrow(
-                    () -> new StepRefused(Code.NOT_FOUND, "the former source or its feed is gone"))
-                .directory();
+    this.directories =
+        List.of(
+            new FeedIndex(rows)
+                .all().stream()
+                    .filter(each -> each.end().startedMillis() == feed.startedMillis())
+                    .min(Comparator.comparing(each -> each.id() != feed.feed()))
+                    .orElseThrow(
+                        () ->
+                            new StepRefused(
+                                Code.NOT_FOUND, "the former source or its feed is gone"))
+                    .directory());
+  }
+
+  /**
+   * Describes the old tree of a reversed mirror, whose entries were moved from one directory into
+   * another.
+   */
+  FormerSource(RowSource rows, FileId directory, FileId diverged) {
+    this.rows = rows;
+    this.tree = new FileTree(rows);
+    this.directories = List.of(directory, diverged);
   }
 
   /**
    * Returns whether a transaction has a part in a file that is in the tree, or was deleted from it.
    */
   boolean hasPartOf(TransactionStatus transaction) {
-    return directory.equals(FileRow.ROOT)
+    return directories.contains(FileRow.ROOT)
         || transaction.parts().stream().anyMatch(each -> contains(each.target()));
   }
 
   private boolean contains(FileId entry) {
     Set<FileId> seen = new HashSet<>();
     for (FileId each = entry; each != null && seen.add(each); each = above(each)) {
-      if (each.equals(directory)) {
+      if (directories.contains(each)) {
         return true;
       }
     }

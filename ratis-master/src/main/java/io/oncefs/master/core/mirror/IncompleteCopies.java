@@ -14,13 +14,17 @@ import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.model.row.LateRow;
 import io.oncefs.master.model.row.MirrorRow;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +36,7 @@ public final class IncompleteCopies {
 
   /**
    * The marked files and directories of each mirror, by their ids on the target. A mark counts only
-   * while the mirror's progress says that it is listing.
+   * while the mirror's progress says that it is listing, or while it has late copies.
    */
   private static final TableSpec<SourceKey, Present> MARKS =
       new TableSpec<>("mirror-copies-incomplete", MirrorTables.ACTIVE.keys(), Keys.PRESENT);
@@ -49,8 +53,62 @@ public final class IncompleteCopies {
     tables.table(MARKS).put(new SourceKey(mirror, entry.value()), Present.HERE);
   }
 
+  /** Removes the marks, except those of the directories in which a late copy is missing. */
   static void clear(TableSource tables, long mirror) {
-    new IncompleteCopies(tables::table).marks(mirror).forEach(tables.table(MARKS)::delete);
+    IncompleteCopies copies = new IncompleteCopies(tables::table);
+    List<SourceKey> marks = copies.marks(mirror);
+    Set<Long> awaiting = marks.isEmpty() ? Set.of() : copies.aboveLateCopies(mirror);
+    marks.stream()
+        .filter(each -> !awaiting.contains(each.source()))
+        .forEach(tables.table(MARKS)::delete);
+  }
+
+  private Set<Long> aboveLateCopies(long mirror) {
+    FileTree tree = new FileTree(rows);
+    Set<Long> above = new HashSet<>();
+    for (FileId each : mirrors.late(mirror, Integer.MAX_VALUE)) {
+      FileId id = lateRow(mirror, each).directory();
+      FileRow directory = id == null ? null : tree.row(id);
+      if (directory != null) {
+        tree.lineage(directory).forEach(row -> above.add(row.id().value()));
+      }
+    }
+    return above;
+  }
+
+  private LateRow lateRow(long mirror, FileId source) {
+    return Objects.requireNonNull(
+        rows.rows(MirrorTables.LATE).get(new SourceKey(mirror, source.value())));
+  }
+
+  private boolean marksCount(MirrorRow mirror) {
+    return mirror.progress().listing() || !mirrors.late(mirror.id(), 1).isEmpty();
+  }
+
+  /**
+   * Returns the paths that a mirror's late copies have or wait for, and those of its incomplete
+   * entries.
+   */
+  public List<String> describe(MirrorRow mirror, int max) {
+    return Stream.concat(
+            mirrors.late(mirror.id(), max).stream()
+                .map(each -> pathOfLate(mirror.id(), each))
+                .filter(Objects::nonNull),
+            paths(mirror).stream())
+        .limit(max)
+        .sorted()
+        .toList();
+  }
+
+  private @Nullable String pathOfLate(long mirror, FileId source) {
+    FileTree tree = new FileTree(rows);
+    LateRow late = lateRow(mirror, source);
+    FileId directory = late.directory();
+    if (directory == null) {
+      return tree.pathOf(Objects.requireNonNull(mirrors.copyOf(mirror, source)).file().file());
+    }
+    String path = tree.pathOf(directory);
+    return path == null ? null : MirroredTree.absolute(path, "/" + late.name());
   }
 
   private List<SourceKey> marks(long mirror) {
@@ -62,7 +120,7 @@ public final class IncompleteCopies {
   /** Returns the paths of a mirror's incomplete entries. */
   List<String> paths(MirrorRow mirror) {
     FileTree tree = new FileTree(rows);
-    return (mirror.progress().listing() ? marks(mirror.id()) : List.<SourceKey>of())
+    return (marksCount(mirror) ? marks(mirror.id()) : List.<SourceKey>of())
         .stream()
             .map(each -> tree.pathOf(new FileId(each.source())))
             .filter(Objects::nonNull)
@@ -73,7 +131,7 @@ public final class IncompleteCopies {
   public boolean covers(FileRow row) {
     MirrorIndex.Enclosing mirror = mirrors.enclosing(row);
     return mirror != null
-        && mirror.row().progress().listing()
+        && marksCount(mirror.row())
         && new FileTree(rows)
             .lineage(row).stream()
                 .anyMatch(

@@ -6,6 +6,7 @@ import io.oncefs.master.model.FilePath;
 import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.mirror.BucketRuleFiles;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,18 @@ public final class MirrorChecks {
       return problemWith(begin.names());
     } else if (step instanceof MirrorStep.SetNames set) {
       return problemWith(set.names());
+    } else if (step instanceof MirrorStep.Inherit inherit) {
+      return inherit.revisions().origin() == 0 ? "inherited revisions need an origin" : null;
+    } else if (step instanceof MirrorStep.SetRules rules) {
+      boolean fits =
+          BucketRuleFiles.NAME.matcher("1." + rules.kind()).matches()
+              && (rules.attributes().isEmpty()
+                  || rules.permissions().size()
+                      == new FilePath(BucketRuleFiles.directory(rules.secure())).names().size()
+                          + 1);
+      return fits
+          ? problemWith(rules.bucket())
+          : "the rules of a bucket have an invalid kind or path";
     } else if (step instanceof MirrorStep.ForgetNames forget) {
       return problemWith(forget.names().stream().map(each -> new NamedCommit(each, 1)).toList());
     }

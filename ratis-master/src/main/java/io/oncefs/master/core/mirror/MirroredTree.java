@@ -40,6 +40,8 @@ import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.protocol.mirror.MirrorCopy;
 import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.SiteLocalPaths;
+import io.oncefs.protocol.mirror.SwitchStage;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.List;
@@ -53,8 +55,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class MirroredTree {
   /** Hides an entry until its own permission is known. */
-  private static final Permission PRIVATE = new Permission("", "", 0b111_000_000);
+  static final Permission PRIVATE = new Permission("", "", 0b111_000_000);
 
+  final CopiedSettings settings;
+  final DivergedData diverged;
+  private final LateCopies late;
+  private final Origins origins;
+  private final MirrorRow state;
   private final OperationContext context;
   private final Namespace namespace;
   private final TableSource tables;
@@ -76,6 +83,11 @@ final class MirroredTree {
     this.mirror = row.id();
     this.staging = absolute(root, "/" + row.stagingName());
     this.now = now;
+    this.state = row;
+    this.origins = new Origins(context, now);
+    this.settings = new CopiedSettings(this, namespace, request);
+    this.late = new LateCopies(this, namespace, mirror);
+    this.diverged = new DivergedData(this, context, request, mirror, now);
   }
 
   static String absolute(String root, String path) {
@@ -90,6 +102,8 @@ final class MirroredTree {
       return fileIf(cut.source(), copy -> true);
     } else if (step instanceof MirrorStep.Trim trim) {
       return fileIf(trim.source(), copy -> trim.offset() > copy.file().sealedLength());
+    } else if (step instanceof MirrorStep.Reuse reuse) {
+      return fileIf(reuse.source(), copy -> true);
     } else if (step instanceof MirrorStep.Settle settle) {
       return fileIf(settle.source(), copy -> true);
     } else if (step instanceof MirrorStep.PlaceFile place) {
@@ -137,6 +151,25 @@ final class MirroredTree {
     return true;
   }
 
+  /**
+   * Counts a part of a directory that is to get a quota or to move below one, and returns whether
+   * more remains.
+   */
+  boolean countBefore(MirrorStep step) {
+    if (!(step instanceof MirrorStep.PlaceDirectory place) || !state.inherits()) {
+      return false;
+    }
+    String from = absolute(root, place.from().isEmpty() ? place.path() : place.from());
+    String to = absolute(root, place.path());
+    FileRow directory = fits(from) && fits(to) ? find(from) : null;
+    EntryState.Extras extras = place.state().extras();
+    return directory != null
+        && ((extras != null && extras.quota() != null)
+            || namespace.properties().usage(namespace.tree().walk(new FilePath(to)).deepest().id())
+                != null)
+        && namespace.usage().count(directory) == null;
+  }
+
   /** Applies a step whose tail is sealed. */
   void apply(MirrorStep step) throws StepRefused {
     if (step instanceof MirrorStep.Activate activate) {
@@ -145,6 +178,23 @@ final class MirroredTree {
       cut(cut);
     } else if (step instanceof MirrorStep.Trim trim) {
       trim(trim);
+    } else if (step instanceof MirrorStep.Inherit inherit) {
+      MirrorCopy copy = present(inherit.source());
+      if (copy != null) {
+        origins.inherit(rowOf(copy), inherit);
+      }
+    } else if (step instanceof MirrorStep.Reuse reuse) {
+      reuse(reuse);
+    } else if (step instanceof MirrorStep.Postpone postpone) {
+      late.postpone(postpone.source());
+    } else if (step instanceof MirrorStep.Release release) {
+      late.release(release.source());
+    } else if (step instanceof MirrorStep.SetRules rules) {
+      FileRow bucket =
+          fits(absolute(root, rules.bucket())) ? find(absolute(root, rules.bucket())) : null;
+      if (bucket != null) {
+        settings.setRules(bucket, rules);
+      }
     } else if (step instanceof MirrorStep.Settle settle) {
       settle(settle);
     } else if (step instanceof MirrorStep.PlaceFile place) {
@@ -152,17 +202,68 @@ final class MirroredTree {
     } else if (step instanceof MirrorStep.PlaceDirectory place) {
       placeDirectory(place);
     } else if (step instanceof MirrorStep.RemoveFile remove) {
-      MirrorCopy copy = present(remove.source());
-      tables.table(MirrorTables.ACTIVE).delete(key(remove.source()));
-      if (copy != null) {
-        remove(pathOf(copy));
-      }
+      removeFile(remove.source());
     } else if (step instanceof MirrorStep.ClearStaging) {
       remove(staging);
     } else if (step instanceof MirrorStep.RemoveDirectory remove
         && fits(absolute(root, remove.path()))) {
       remove(absolute(root, remove.path()));
     }
+  }
+
+  private void removeFile(FileId source) throws StepRefused {
+    MirrorCopy copy = index.copyOf(mirror, source);
+    tables.table(MirrorTables.ACTIVE).delete(key(source));
+    late.drop(source);
+    if (copy != null && contains(copy.file().file())) {
+      remove(pathOf(copy));
+    }
+  }
+
+  private void reuse(MirrorStep.Reuse step) {
+    MirrorCopy copy = present(step.source());
+    if (copy != null) {
+      FileRow former = index.formerOf(copyRow(copy));
+      tables
+          .table(MirrorTables.COPIES)
+          .put(
+              copy.file().file(),
+              new CopyRow(mirror, copy.source(), copy.truncations(), copy.settledChunk(), null));
+      if (former != null && state.stage() == SwitchStage.REUSING) {
+        diverged.reuse(rowOf(copy), former, step.length());
+      }
+    }
+  }
+
+  /**
+   * Ends the postponements for a forced promotion. A copy that waits for a path lacks some of its
+   * content, so it is set aside.
+   *
+   * @return the directory of diverged data that has those copies; null if there are none
+   */
+  @Nullable FileId setLateCopiesAside() throws StepRefused {
+    FileId directory = null;
+    for (FileId each : index.late(mirror, Integer.MAX_VALUE)) {
+      MirrorCopy copy = present(each);
+      String awaited = late.awaitedPath(each);
+      late.forget(each);
+      if (copy != null && awaited != null) {
+        directory = directory != null ? directory : diverged.makeDirectory(existing(root));
+        String aside =
+            diverged.pathOf(directory) + awaited.substring(root.equals("/") ? 0 : root.length());
+        move(
+            pathOf(copy),
+            FilePath.problemWith(aside) == null
+                ? aside
+                : diverged.pathOf(directory) + "/" + each.value());
+      }
+    }
+    return directory;
+  }
+
+  /** Takes the origins from the active copies, for a process that does not copy revisions. */
+  void dropOrigins() {
+    index.active(mirror, 0, Integer.MAX_VALUE).forEach(each -> origins.drop(rowOf(each)));
   }
 
   /** Returns how many entries the steps have left out. */
@@ -175,7 +276,9 @@ final class MirroredTree {
    * mirror.
    */
   private boolean fits(String path) {
-    return FilePath.problemWith(path) == null && !(path + "/").startsWith(staging + "/");
+    return FilePath.problemWith(path) == null
+        && !(path + "/").startsWith(staging + "/")
+        && !(state.inherits() && SiteLocalPaths.contains(path) && !SiteLocalPaths.contains(root));
   }
 
   private void activate(MirrorStep.Activate step) throws StepRefused {
@@ -184,13 +287,25 @@ final class MirroredTree {
       if (options == null) {
         return;
       }
-      String path = staging + "/" + step.source().value();
+      removeFile(step.source());
+      String path = stagedPath(step.source());
+      EntryState.CopyOf copyOf = step.copyOf();
+      FileId former =
+          copyOf != null
+                  && state.stage() == SwitchStage.REUSING
+                  && copyOf.mirror() == state.pairing().sourceMirror()
+              ? copyOf.source()
+              : null;
       makeParents(path);
       run(new MasterRequest.CreateFile(request, path, options, false, true));
       FileId created = existing(path).id();
       namespace.set(NamespaceTables.PERMISSIONS, created, PRIVATE);
-      tables.table(MirrorTables.COPIES).put(created, new CopyRow(mirror, step.source(), 0, 0));
+      tables
+          .table(MirrorTables.COPIES)
+          .put(created, new CopyRow(mirror, step.source(), 0, 0, former));
       tables.table(MirrorTables.BY_SOURCE).put(key(step.source()), created);
+    } else if (!state.inherits()) {
+      origins.drop(rowOf(Objects.requireNonNull(present(step.source()))));
     }
     tables.table(MirrorTables.ACTIVE).put(key(step.source()), Present.HERE);
   }
@@ -228,6 +343,8 @@ final class MirroredTree {
         run(new FileChange.SetModified(request, pathOf(copy), step.modifiedMillis()));
       }
       store(copy, copy.truncations(), step.lastChunk());
+      late.release(step.source());
+      settings.joinSnapshot(copy.file().file());
     }
     tables.table(MirrorTables.ACTIVE).delete(key(step.source()));
   }
@@ -239,20 +356,35 @@ final class MirroredTree {
       String to = absolute(root, step.path());
       if (!fits(to)) {
         skippedEntries++;
+        late.drop(step.source());
         remove(from);
         return;
       }
       boolean hidden =
           step.incomplete() && (from.startsWith(staging + "/") || isIncomplete(existing(from)));
       setState(from, step.state());
-      if (!from.equals(to)) {
-        makeParents(to);
-        run(new MasterRequest.Rename(request, from, to, true));
+      if (late.contains(step.source()) && !from.equals(to)) {
+        late.hold(copy, to);
+        return;
       }
+      move(from, to);
       if (hidden) {
         markIncomplete(to);
       }
     }
+  }
+
+  /** Moves a file, and replaces the one at its new path. */
+  void move(String from, String to) throws StepRefused {
+    if (!from.equals(to)) {
+      makeParents(to);
+      run(new MasterRequest.Rename(request, from, to, true));
+    }
+    settings.joinSnapshot(existing(to).id());
+  }
+
+  String stagedPath(FileId source) {
+    return staging + "/" + source.value();
   }
 
   private void placeDirectory(MirrorStep.PlaceDirectory step) throws StepRefused {
@@ -277,6 +409,11 @@ final class MirroredTree {
             ? new MasterRequest.Rename(request, from, to, false)
             : new MasterRequest.MakeDirectory(request, to, true));
     setState(to, step.state());
+    settings.joinSnapshot(existing(to).id());
+    FileId oldTree = state.pairing().diverged();
+    if (oldTree != null && state.stage() == SwitchStage.REUSING) {
+      diverged.noteDirectory(oldTree, step.path());
+    }
     if (hidden) {
       markIncomplete(to);
     }
@@ -294,13 +431,13 @@ final class MirroredTree {
   }
 
   /** An event may name an entry in a directory that the listing has yet to reach. */
-  private void makeParents(String path) throws StepRefused {
+  void makeParents(String path) throws StepRefused {
     PathWalk walk = namespace.tree().walk(new FilePath(path));
     for (int depth = walk.depth() + 1; depth < walk.path().names().size(); depth++) {
       String parent = walk.path().prefix(depth);
       run(new MasterRequest.MakeDirectory(request, parent, false));
       namespace.set(NamespaceTables.PERMISSIONS, existing(parent).id(), PRIVATE);
-      if (isAtLevel9() && !parent.equals(staging)) {
+      if (isAtLevel9() && !parent.equals(staging) && !SiteLocalPaths.contains(parent)) {
         // Its source may be exempt, and a forced promotion may come before its state.
         run(new FileChange.SetRetention(request, parent, Retention.FOREVER));
       }
@@ -355,6 +492,10 @@ final class MirroredTree {
         || !Objects.equals(wanted.retentionUser(), actual.retentionUser())) {
       run(new FileChange.SetRetention(request, path, wanted.retention()), wanted.retentionUser());
     }
+    EntryState.Extras extras = wanted.extras();
+    if (extras != null && state.inherits()) {
+      settings.apply(path, extras);
+    }
     if (row.directory() || wanted.options().equals(actual.options())) {
       return;
     }
@@ -369,7 +510,7 @@ final class MirroredTree {
     }
   }
 
-  private void remove(String path) throws StepRefused {
+  void remove(String path) throws StepRefused {
     if (find(path) != null) {
       run(new MasterRequest.Delete(request, path, true));
     }
@@ -379,13 +520,18 @@ final class MirroredTree {
   void removeEmptyStaging() {
     FileRow directory = find(staging);
     if (directory != null && namespace.tree().isEmpty(directory.id())) {
-      context.snapshots().beforeChange(directory);
-      EventRecorder events = EventRecorder.ifNeeded(tables, now);
-      if (events != null) {
-        events.addedOrDeleted(FeedEvent.Kind.DELETE, directory);
-      }
-      namespace.destroy(directory, now.wallMillis());
+      destroy(directory);
     }
+  }
+
+  /** Deletes a file or an empty directory, without filling the trash. */
+  void destroy(FileRow row) {
+    context.snapshots().beforeChange(row);
+    EventRecorder events = EventRecorder.ifNeeded(tables, now);
+    if (events != null) {
+      events.addedOrDeleted(FeedEvent.Kind.DELETE, row);
+    }
+    namespace.destroy(row, now.wallMillis());
   }
 
   private void store(MirrorCopy copy, long truncations, long settledChunk) {
@@ -393,31 +539,47 @@ final class MirroredTree {
         truncations >= copy.truncations(), "%s goes back to truncation %s", copy, truncations);
     tables
         .table(MirrorTables.COPIES)
-        .put(copy.file().file(), new CopyRow(mirror, copy.source(), truncations, settledChunk));
+        .put(
+            copy.file().file(),
+            new CopyRow(mirror, copy.source(), truncations, settledChunk, copyRow(copy).former()));
   }
 
   private SourceKey key(FileId source) {
     return new SourceKey(mirror, source.value());
   }
 
-  private @Nullable MirrorCopy present(FileId source) {
+  private CopyRow copyRow(MirrorCopy copy) {
+    return Objects.requireNonNull(tables.table(MirrorTables.COPIES).get(copy.file().file()));
+  }
+
+  private FileRow rowOf(MirrorCopy copy) {
+    return namespace.tree().existing(copy.file().file());
+  }
+
+  /** Returns whether a file or directory is in the mirror's tree. */
+  boolean contains(FileId entry) {
+    FileRow row = namespace.tree().row(entry);
+    return row != null && index.contains(mirror, row);
+  }
+
+  @Nullable MirrorCopy present(FileId source) {
     MirrorCopy copy = index.copyOf(mirror, source);
     return copy == null || copy.removed() ? null : copy;
   }
 
-  private String pathOf(MirrorCopy copy) {
+  String pathOf(MirrorCopy copy) {
     return Objects.requireNonNull(namespace.tree().pathOf(copy.file().file()));
   }
 
-  private @Nullable FileRow find(String path) {
+  @Nullable FileRow find(String path) {
     return namespace.tree().walk(new FilePath(path)).found();
   }
 
-  private FileRow existing(String path) {
+  FileRow existing(String path) {
     return Objects.requireNonNull(find(path));
   }
 
-  private void run(MasterRequest.Change change) throws StepRefused {
+  void run(MasterRequest.Change change) throws StepRefused {
     run(change, null);
   }
 

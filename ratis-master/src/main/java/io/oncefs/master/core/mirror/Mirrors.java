@@ -2,6 +2,7 @@ package io.oncefs.master.core.mirror;
 
 import static io.oncefs.common.Checks.invariant;
 
+import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.feed.Feeds;
 import io.oncefs.master.core.namespace.MirrorIndex;
@@ -27,6 +28,9 @@ import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.mirror.MirrorStatus.Phase;
 import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.SourceCluster;
+import io.oncefs.protocol.mirror.SwitchStage;
+import io.oncefs.protocol.mirror.SwitchStep;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Only the session that attached last may change a mirror, so the lease decides nothing but
- * which process does the work.
+ * which process does the work. {@link Switches} changes the direction of a mirror.
  */
 public final class Mirrors {
   private static final long LEASE_MILLIS = 10_000;
@@ -86,7 +90,9 @@ public final class Mirrors {
             change.steps().stream().map(tree::toSeal).filter(Objects::nonNull).distinct().toList());
     for (MirrorStep each : change.steps()) {
       blocked =
-          blocked == null && tree.shortenBefore(each) ? new Result.Blocked(List.of()) : blocked;
+          blocked == null && (tree.shortenBefore(each) || tree.countBefore(each))
+              ? new Result.Blocked(List.of())
+              : blocked;
     }
     return blocked;
   }
@@ -97,6 +103,12 @@ public final class Mirrors {
         return begin(change, begin, now);
       } else if (each instanceof MirrorStep.Promote promote) {
         return promote(change, promote.force(), now);
+      } else if (each instanceof SwitchStep step) {
+        Result blocked = new Switches(this, context, transactions, change, now).apply(step);
+        if (blocked != null) {
+          return blocked;
+        }
+        continue;
       }
       apply(change, each, now);
     }
@@ -130,9 +142,12 @@ public final class Mirrors {
 
       store(
           change,
-          row.with(known ? Phase.FOLLOWING : row.phase())
+          maintain(change, row, now)
+              .with(known ? Phase.FOLLOWING : row.phase())
               .with(new Lease(row.lease().holder(), change.session(), row.lease().failback(), now))
-              .with(known ? health.currentAt(now.wallMillis() - heartbeat.lagMillis()) : health));
+              .with(
+                  (known ? health.currentAt(now.wallMillis() - heartbeat.lagMillis()) : health)
+                      .withFileProblem(heartbeat.problem())));
     } else if (step instanceof MirrorStep.Progress progress) {
       if (row.progress().listing() && !progress.listing()) {
         IncompleteCopies.clear(namespace.tables(), row.id());
@@ -143,7 +158,11 @@ public final class Mirrors {
       transactions.setLastCommits(
           set.names(), new MirrorIndex.Enclosing(directory(change).id(), row), now);
     } else if (step instanceof MirrorStep.ForgetNames forget) {
-      FormerSource former = new FormerSource(namespace.tables()::table, forget.feed());
+      FileId oldTree = row.pairing().diverged();
+      FormerSource former =
+          oldTree != null
+              ? new FormerSource(namespace.tables()::table, directory(change).id(), oldTree)
+              : new FormerSource(namespace.tables()::table, forget.feed());
       transactions.forget(
           forget.names(), each -> each.id() < row.id() && former.hasPartOf(each), now);
     } else {
@@ -156,9 +175,24 @@ public final class Mirrors {
     }
   }
 
+  /** Does the work that needs no event, and returns the mirror's new row. */
+  private MirrorRow maintain(MirrorChange change, MirrorRow row, Stamp now) {
+    MirroredTree tree = new MirroredTree(context, change, row, now);
+    if (row.inherits()) {
+      tree.settings.retryPolicies();
+    }
+    return row.stage() == SwitchStage.REUSING
+            && index.status(change.path(), row).isComplete()
+            && tree.diverged.prune()
+        ? row.with(SwitchStage.NONE)
+        : row;
+  }
+
   private void checkNames(MirrorRow row, List<NamedCommit> names) throws StepRefused {
     Result.Refused refusal =
-        row.lease().failback() ? null : transactions.refusalToLower(names, row.id());
+        row.lease().failback() || row.pairing().sourceMirror() != 0
+            ? null
+            : transactions.refusalToLower(names, row.id());
     if (refusal != null) {
       throw new StepRefused(refusal);
     }
@@ -175,20 +209,46 @@ public final class Mirrors {
       throw new StepRefused(
           Code.INVALID,
           change.path() + " is a mirror of " + row.source() + ", not of " + step.source());
+    } else if (row.stage().isSource() || row.stage() == SwitchStage.MOVING_ASIDE) {
+      throw new StepRefused(
+          Code.PRECONDITION_FAILED,
+          change.path()
+              + " is in the middle of a switch between sites; repeat the command that began it");
     } else if (row.lease().holder() != step.holder()
+        && row.lease().holder() != 0
         && now.clusterTimeMillis() - row.lease().renewed().clusterTimeMillis() < LEASE_MILLIS) {
       throw anotherProcess(change);
     }
     // A holder that only keeps attaching again must not keep another process waiting.
     Stamp renewed = row.lease().holder() == step.holder() ? row.lease().renewed() : now;
-    store(
+    pair(
         change,
         abortPending(change, row, now)
-            .with(new Lease(step.holder(), change.session(), step.failback(), renewed)));
+            .with(new Lease(step.holder(), change.session(), step.failback(), renewed)),
+        step.cluster(),
+        now);
   }
 
-  private void create(MirrorChange change, MirrorStep.Attach step, Lease lease, Stamp now)
+  /**
+   * Stores a mirror with its source's cluster. When both sites have reached feature level 9, the
+   * tree is listed once more, for the properties that were not copied so far.
+   */
+  private void pair(
+      MirrorChange change, MirrorRow before, @Nullable SourceCluster cluster, Stamp now)
       throws StepRefused {
+    MirrorRow row = before.with(before.pairing().withCluster(cluster));
+    boolean begins = row.inherits() && !before.inherits();
+    store(
+        change, begins ? row.with(new MirrorStep.Progress(row.progress().position(), true)) : row);
+    MirroredTree tree = new MirroredTree(context, change, row, now);
+    if (begins && row.pairing().sourceMirror() == 0) {
+      tree.settings.keepOwn();
+    } else if (before.inherits() && !row.inherits()) {
+      tree.dropOrigins();
+    }
+  }
+
+  private void requireRoom() throws StepRefused {
     if (counters.get(Counter.MIRRORS) >= Limits.MIRRORS_MAX) {
       throw new StepRefused(
           new Result.Refused(
@@ -196,6 +256,17 @@ public final class Mirrors {
               "a cluster has at most " + Limits.MIRRORS_MAX + " mirrors",
               Limits.MIRRORS_MAX));
     }
+  }
+
+  /** Counts a new mirror. */
+  void count() throws StepRefused {
+    requireRoom();
+    counters.add(Counter.MIRRORS, 1);
+  }
+
+  private void create(MirrorChange change, MirrorStep.Attach step, Lease lease, Stamp now)
+      throws StepRefused {
+    requireRoom();
     MasterRequest.Change make =
         new MasterRequest.MakeDirectory(change.request(), change.path(), true);
     if (NamespaceOperations.apply(make, null, context, now) instanceof Result.Refused refused) {
@@ -205,8 +276,8 @@ public final class Mirrors {
           Code.DIRECTORY_NOT_EMPTY,
           change.path() + " is not empty; a new mirror needs a directory that is missing or empty");
     }
-    counters.add(Counter.MIRRORS, 1);
-    store(
+    count();
+    pair(
         change,
         new MirrorRow(
             counters.getAndIncrement(Counter.NEXT_FILE),
@@ -215,8 +286,11 @@ public final class Mirrors {
             Phase.COPYING,
             new MirrorStep.Progress(step.start(), true),
             lease,
-            new Health(now.wallMillis(), 0, 0, ""),
-            null));
+            Health.since(now.wallMillis()),
+            null,
+            MirrorRow.Pairing.NONE),
+        step.cluster(),
+        now);
   }
 
   private Result begin(MirrorChange change, MirrorStep.Begin step, Stamp now) throws StepRefused {
@@ -250,8 +324,23 @@ public final class Mirrors {
    */
   private Result promote(MirrorChange change, boolean force, Stamp now) throws StepRefused {
     MirrorRow row = existing(change);
-    if (row.phase() == Phase.PROMOTED) {
+    boolean switchover = change.session() != 0 && row.inherits();
+    if (switchover && change.session() != row.id()) {
+      throw Switches.changedMeanwhile(change);
+    } else if (row.phase() == Phase.PROMOTED) {
       return status(change);
+    } else if (!force && row.stage().isSource()) {
+      throw new StepRefused(
+          Code.PRECONDITION_FAILED,
+          change.path()
+              + " is in a switchover, and the other site may be writable; repeat or cancel `oncefs"
+              + " mirror switchover`, or use --force if that site is lost");
+    } else if (!force && !index.late(row.id(), 1).isEmpty()) {
+      throw new StepRefused(
+          Code.PRECONDITION_FAILED,
+          "some files in "
+              + change.path()
+              + " are not copied completely; --dry-run lists them, and --force promotes it anyway");
     } else if (!force
         && (row.phase() == Phase.COPYING || (row.isRunning() && row.progress().listing()))) {
       throw new StepRefused(
@@ -274,10 +363,19 @@ public final class Mirrors {
       return blocked;
     }
     MirroredTree tree = new MirroredTree(context, change, row, now);
+    FileId aside = tree.setLateCopiesAside();
     tree.apply(new MirrorStep.ClearStaging());
-    tree.exemptFromRetentionAbove();
+    if (!row.stage().isSource()) {
+      tree.exemptFromRetentionAbove();
+    }
+    if (row.inherits()) {
+      new Origins(context, now).onPromotion();
+    }
+    row =
+        (aside == null ? row : row.with(row.pairing().withDiverged(aside)))
+            .with(switchover ? SwitchStage.TOOK_OVER : SwitchStage.NONE);
     IncompleteCopies.clear(namespace.tables(), row.id());
-    store(change, row.with(Phase.PROMOTED).with(row.health().with("")));
+    store(change, row.with(Phase.PROMOTED).with(row.health().with("").withFileProblem("")));
     invariant(index.hasMirrors(), "the mirror into %s was not counted", change.path());
     counters.add(Counter.MIRRORS, -1);
     return status(change);
@@ -313,7 +411,7 @@ public final class Mirrors {
     return mirror.row();
   }
 
-  private FileRow directory(MirrorChange change) throws StepRefused {
+  FileRow directory(MirrorChange change) throws StepRefused {
     PathWalk walk = namespace.tree().walk(new FilePath(change.path()));
     if (walk.found() == null) {
       throw new StepRefused(walk.refusal());
@@ -323,7 +421,7 @@ public final class Mirrors {
     return walk.deepest();
   }
 
-  private void store(MirrorChange change, MirrorRow row) throws StepRefused {
+  void store(MirrorChange change, MirrorRow row) throws StepRefused {
     MirrorIndex.Enclosing before = index.at(change.path());
     invariant(
         before == null

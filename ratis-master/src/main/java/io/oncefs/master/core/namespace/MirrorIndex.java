@@ -1,5 +1,6 @@
 package io.oncefs.master.core.namespace;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.namespace.MirrorTables.SourceKey;
 import io.oncefs.master.core.rows.Counters;
@@ -10,11 +11,16 @@ import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.row.CopyRow;
 import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.model.row.LateRow;
 import io.oncefs.master.model.row.MirrorRow;
+import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.mirror.MirrorCopy;
 import io.oncefs.protocol.mirror.MirrorStatus;
+import io.oncefs.protocol.mirror.SiteLocalPaths;
+import io.oncefs.protocol.mirror.SwitchStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the tables of mirrors, and keeps everybody but the mirror from changing a mirrored tree.
  */
 public final class MirrorIndex {
+
   private final RowSource rows;
   private final FileTree tree;
 
@@ -42,7 +49,8 @@ public final class MirrorIndex {
 
   /** Returns the mirror at or above a row, or null if there is none or it is promoted. */
   public @Nullable Enclosing enclosing(FileRow row) {
-    for (FileRow each : hasMirrors() ? tree.lineage(row) : List.<FileRow>of()) {
+    List<FileRow> lineage = hasMirrors() ? tree.lineage(row) : List.of();
+    for (FileRow each : isDiverged(lineage) ? List.<FileRow>of() : lineage) {
       MirrorRow mirror = each.directory() ? rows.rows(MirrorTables.MIRRORS).get(each.id()) : null;
       if (mirror != null && mirror.phase() != MirrorStatus.Phase.PROMOTED) {
         return new Enclosing(each.id(), mirror);
@@ -51,10 +59,55 @@ public final class MirrorIndex {
     return null;
   }
 
-  /** Returns the refusal to change a row in a mirror; null if it is in none. */
+  /** Returns whether a row lies in the directory of diverged data. */
+  public boolean isDiverged(FileRow row) {
+    return tree.hasChild(FileRow.ROOT, SiteLocalPaths.DIVERGED) && isDiverged(tree.lineage(row));
+  }
+
+  private boolean isDiverged(List<FileRow> lineage) {
+    FileRow top = lineage.size() < 2 ? null : lineage.get(lineage.size() - 2);
+    return top != null
+        && top.name().equals(SiteLocalPaths.DIVERGED)
+        && FileRow.ROOT.equals(top.parent())
+        && Counters.level(rows).includes(FeatureLevel.V9);
+  }
+
+  /**
+   * Returns the refusal to change a row in a mirror, or in an old tree that a mirror still needs;
+   * otherwise null.
+   */
   public @Nullable Refused refusalToChange(FileRow row) {
     Enclosing mirror = enclosing(row);
-    return mirror == null ? null : readOnly(mirror);
+    return mirror != null
+        ? readOnly(mirror)
+        : isDiverged(row)
+            ? refusalDuringReversal(new FilePath(String.valueOf(tree.pathOf(row.id()))))
+            : null;
+  }
+
+  private @Nullable Refused refusalDuringReversal(FilePath path) {
+    for (MirrorStatus each : all()) {
+      String old = each.details().diverged();
+      if (each.details().stage().isReversing()
+          && !old.isEmpty()
+          && (path.isWithin(new FilePath(old)) || new FilePath(old).isWithin(path))) {
+        return new Refused(
+            Code.READ_ONLY,
+            old + " is read-only until the first copy into " + each.path() + " is complete");
+      }
+    }
+    return null;
+  }
+
+  /** A writer that still runs after a failover would otherwise append where nobody reads. */
+  private @Nullable Refused refusalIfDiverged(@Nullable FileRow file) {
+    return file != null && isDiverged(file)
+        ? new Refused(
+            Code.READ_ONLY,
+            "the file was moved to "
+                + tree.pathOf(file.id())
+                + ", because another site has taken over; write to that site")
+        : null;
   }
 
   /**
@@ -66,7 +119,7 @@ public final class MirrorIndex {
         walk.found() != null && walk.deepest().directory() ? all() : List.<MirrorStatus>of()) {
       if (each.phase() != MirrorStatus.Phase.PROMOTED
           && new FilePath(each.path()).isWithin(walk.path())) {
-        return readOnly(each.path());
+        return readOnly(each.path(), each.details().stage());
       }
     }
     return null;
@@ -76,19 +129,20 @@ public final class MirrorIndex {
    * Returns the refusal to append to a file in a mirror, unless the transaction is the mirror's.
    */
   public @Nullable Refused refusalToCommit(FileId file, long transaction) {
-    FileRow row = hasMirrors() ? tree.row(file) : null;
+    FileRow row = tree.row(file);
     Enclosing mirror = row == null ? null : enclosing(row);
-    MirrorRow.Pending pending = mirror == null ? null : mirror.row().pending();
-    return mirror == null || (pending != null && pending.transaction() == transaction)
-        ? null
-        : readOnly(mirror);
+    if (mirror == null) {
+      return refusalIfDiverged(row);
+    }
+    MirrorRow.Pending pending = mirror.row().pending();
+    return pending != null && pending.transaction() == transaction ? null : readOnly(mirror);
   }
 
   /** Returns the refusal to open a tail in a mirror, unless the file is an active copy. */
   public @Nullable Refused refusalToGrow(FileRow file) {
     Enclosing mirror = enclosing(file);
     if (mirror == null) {
-      return null;
+      return refusalIfDiverged(file);
     }
     CopyRow copy = rows.rows(MirrorTables.COPIES).get(file.id());
     return mirror.row().isRunning()
@@ -101,12 +155,16 @@ public final class MirrorIndex {
   }
 
   private Refused readOnly(Enclosing mirror) {
-    return readOnly(String.valueOf(tree.pathOf(mirror.directory())));
+    return readOnly(String.valueOf(tree.pathOf(mirror.directory())), mirror.row().stage());
   }
 
-  private static Refused readOnly(String path) {
+  private static Refused readOnly(String path, SwitchStage stage) {
     return new Refused(
-        Code.READ_ONLY, path + " is a mirror, which is read-only until `oncefs mirror promote`");
+        Code.READ_ONLY,
+        path
+            + (stage.isSource()
+                ? " is read-only, because a switchover is moving its writers to another site"
+                : " is a mirror, which is read-only until `oncefs mirror promote`"));
   }
 
   /** Returns the {@link io.oncefs.protocol.ChunkDescription#mirrorVersion} of a file's tail. */
@@ -117,7 +175,8 @@ public final class MirrorIndex {
         : 0;
   }
 
-  private boolean contains(long mirror, FileRow file) {
+  /** Returns whether a row lies in the tree of the mirror with an id. */
+  public boolean contains(long mirror, FileRow file) {
     Enclosing enclosing = enclosing(file);
     return enclosing != null && enclosing.row().id() == mirror;
   }
@@ -130,23 +189,60 @@ public final class MirrorIndex {
     }
     CopyRow copy = Objects.requireNonNull(rows.rows(MirrorTables.COPIES).get(id));
     FileRow file = tree.existing(id);
+    LateRow late = rows.rows(MirrorTables.LATE).get(new SourceKey(mirror, source.value()));
+    FileId awaited = late == null ? null : late.directory();
+    FileRow directory = awaited == null ? file : tree.row(awaited);
+    FileRow former = formerOf(copy);
+    ChunkId last = file.lastChunk();
     return new MirrorCopy(
         source,
-        FileTree.status("", file),
+        new RevisionIndex(rows).status("", file),
         copy.truncations(),
         copy.settledChunk(),
-        !contains(mirror, file));
+        !contains(mirror, file) || directory == null || !contains(mirror, directory),
+        new MirrorCopy.State(
+            late != null,
+            awaited != null,
+            former == null ? -1 : former.edits().firstOffset(),
+            file.edits().truncations().count(),
+            last == null ? 0 : last.value()));
+  }
+
+  /** Returns the old tree's file whose bytes a copy has yet to reuse, or null if there is none. */
+  public @Nullable FileRow formerOf(CopyRow copy) {
+    FileId id = copy.former();
+    FileRow former = id == null ? null : tree.row(id);
+    return former != null && isDiverged(former) ? former : null;
+  }
+
+  /** Returns the sources of the copies that a mirror continues without. */
+  public List<FileId> late(long mirror, int max) {
+    return sources(MirrorTables.LATE, mirror, 0, max);
+  }
+
+  private List<FileId> sources(
+      TableSpec<SourceKey, ?> table, long mirror, long startAfter, int max) {
+    return Scans.keys(
+            rows.rows(table)
+                .scan(new SourceKey(mirror, startAfter + 1), new SourceKey(mirror + 1, 0)),
+            max)
+        .stream()
+        .map(each -> new FileId(each.source()))
+        .toList();
+  }
+
+  /** Returns a mirror's copies, by the ascending ids of their sources. */
+  public List<MirrorCopy> copies(long mirror, long startAfter, int max) {
+    return copiesOf(mirror, sources(MirrorTables.BY_SOURCE, mirror, startAfter, max));
+  }
+
+  private List<MirrorCopy> copiesOf(long mirror, List<FileId> sources) {
+    return sources.stream().map(each -> Objects.requireNonNull(copyOf(mirror, each))).toList();
   }
 
   /** Returns the copies that are not settled, by the ascending ids of their sources. */
   public List<MirrorCopy> active(long mirror, long startAfter, int max) {
-    return Scans.keys(
-            rows.rows(MirrorTables.ACTIVE)
-                .scan(new SourceKey(mirror, startAfter + 1), new SourceKey(mirror + 1, 0)),
-            max)
-        .stream()
-        .map(each -> Objects.requireNonNull(copyOf(mirror, new FileId(each.source()))))
-        .toList();
+    return copiesOf(mirror, sources(MirrorTables.ACTIVE, mirror, startAfter, max));
   }
 
   /** Returns the mirror whose directory is at a valid path, or null if there is none. */
@@ -176,7 +272,9 @@ public final class MirrorIndex {
   }
 
   /** Builds the status of the mirror at this path. */
-  public static MirrorStatus status(String path, MirrorRow row) {
+  public MirrorStatus status(String path, MirrorRow row) {
+    FileId diverged = row.pairing().diverged();
+    MirrorRow.Health health = row.health();
     return new MirrorStatus(
         path,
         row.source(),
@@ -186,6 +284,15 @@ public final class MirrorIndex {
         row.health().currentMillis(),
         row.health().skippedBytes(),
         row.health().skippedEntries(),
-        row.health().problem());
+        health.problem().isEmpty() ? health.fileProblem() : health.problem(),
+        MirrorStatus.UNKNOWN,
+        new MirrorStatus.Details(
+            row.id(),
+            row.pairing().cluster(),
+            row.stage(),
+            row.pairing().sourceMirror(),
+            diverged == null ? "" : Objects.requireNonNullElse(tree.pathOf(diverged), ""),
+            !late(row.id(), 1).isEmpty(),
+            List.of()));
   }
 }

@@ -4,8 +4,10 @@ import io.oncefs.common.FileId;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.row.CopyRow;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.RetentionRow;
+import io.oncefs.master.model.row.SnapshotRow;
 import io.oncefs.master.model.row.UsageRow;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.cluster.FeatureLevel;
@@ -47,8 +49,8 @@ public final class PropertyIndex {
   }
 
   /**
-   * Returns the nearest retention at or above a row that applies to it. None applies in a snapshot
-   * or a mirror.
+   * Returns the nearest retention at or above a row that applies to it. None applies in a snapshot,
+   * a mirror or diverged data.
    *
    * <p>A user's retention applies to what that user could trim. To another user's file it applies
    * only if it keeps no more than the nearest retention of an administrator. Below feature level 4,
@@ -61,7 +63,8 @@ public final class PropertyIndex {
         holders.add(each);
       }
     }
-    if (holders.isEmpty() || new MirrorIndex(source).enclosing(row) != null) {
+    MirrorIndex mirrors = new MirrorIndex(source);
+    if (holders.isEmpty() || mirrors.enclosing(row) != null || mirrors.isDiverged(row)) {
       return null;
     } else if (!Counters.level(source).includes(FeatureLevel.V4)) {
       return covers(holders.get(0), row) ? retentionOn(holders.get(0)) : null;
@@ -107,7 +110,8 @@ public final class PropertyIndex {
     }
     return keepsMoreThan(directory, imposed)
         ? own.exempt()
-        : new EntryState(own.options(), own.permission(), own.attributes(), imposed, null);
+        : new EntryState(
+            own.options(), own.permission(), own.attributes(), imposed, null, own.extras());
   }
 
   /**
@@ -128,7 +132,9 @@ public final class PropertyIndex {
     for (FileRow each : directory.isInSnapshot() ? List.<FileRow>of() : tree.lineage(directory)) {
       if (hasAdministratorsRetention(each.id())) {
         return retentionOn(each).row().retention();
-      } else if (mirror != null && each.id().equals(mirror.directory())) {
+      } else if (mirror != null
+          && each.id().equals(mirror.directory())
+          && !mirror.row().stage().isSource()) {
         break;
       }
     }
@@ -186,6 +192,55 @@ public final class PropertyIndex {
       }
     }
     return true;
+  }
+
+  /** Returns the properties of a row that a mirror copies from feature level 9 on. */
+  public EntryState.Extras extrasOf(FileRow row) {
+    Policy unmet = source.rows(MirrorTables.UNMET_POLICIES).get(row.id());
+    CopyRow copy = row.directory() ? null : source.rows(MirrorTables.COPIES).get(row.id());
+    return new EntryState.Extras(
+        row.directory() ? source.rows(NamespaceTables.QUOTAS).get(row.id()) : null,
+        unmet != null ? unmet : source.rows(NamespaceTables.POLICIES).get(row.id()),
+        row.isInSnapshot() ? snapshotEntry(row) : null,
+        copy == null || new RevisionIndex(source).of(row).origin() == 0
+            ? null
+            : new EntryState.CopyOf(copy.mirror(), copy.source()));
+  }
+
+  private EntryState.InSnapshot snapshotEntry(FileRow row) {
+    SnapshotRow top = source.rows(NamespaceTables.SNAPSHOTS).get(row.id());
+    return new EntryState.InSnapshot(
+        source.rows(NamespaceTables.SAVED_PROPERTIES).get(row.id()),
+        top == null ? "" : top.source(),
+        top == null ? 0 : top.createdMillis(),
+        source.rows(NamespaceTables.SNAPSHOT_POLICIES).get(row.id()));
+  }
+
+  /**
+   * Returns the state of a directory with the storage policy that it gets from above, if it has
+   * none of its own.
+   */
+  public EntryState withInheritedPolicy(FileRow directory, EntryState own) {
+    EntryState.Extras extras = own.extras();
+    AppliedPolicy applied = policy(directory);
+    return extras == null || extras.policy() != null || applied == null
+        ? own
+        : own.with(extras.with(applied.policy()));
+  }
+
+  /**
+   * Returns the quota that limits a directory. One that a mirror has copied applies only after the
+   * promotion, because the copy must take whatever its source has.
+   */
+  private @Nullable Quota enforcedQuota(FileId directory) {
+    Quota quota = source.rows(NamespaceTables.QUOTAS).get(directory);
+    MirrorIndex.Enclosing mirror =
+        quota == null ? null : new MirrorIndex(source).enclosing(tree.existing(directory));
+    boolean copied =
+        mirror != null
+            && (mirror.row().inherits() || mirror.row().pairing().sourceMirror() != 0)
+            && source.rows(MirrorTables.OWN_QUOTAS).get(directory) == null;
+    return copied ? null : quota;
   }
 
   /** A storage policy, and the file or directory that it is set on. */
@@ -292,7 +347,7 @@ public final class PropertyIndex {
     FileId parent = file.parent();
     if (parent != null && usage(parent) != null) {
       for (FileRow each : tree.lineage(tree.existing(parent))) {
-        Quota quota = source.rows(NamespaceTables.QUOTAS).get(each.id());
+        Quota quota = enforcedQuota(each.id());
         if (quota != null && quota.bytes() != Quota.UNLIMITED) {
           long used = Objects.requireNonNull(usage(each.id())).bytes();
           free = Math.min(free, Math.max(0, quota.bytes() - used));
@@ -323,7 +378,7 @@ public final class PropertyIndex {
       }
     }
     for (Map.Entry<FileId, Usage> each : added.entrySet()) {
-      Quota quota = source.rows(NamespaceTables.QUOTAS).get(each.getKey());
+      Quota quota = enforcedQuota(each.getKey());
       if (quota != null) {
         Usage used = Objects.requireNonNull(usage(each.getKey()));
         Usage more = each.getValue();

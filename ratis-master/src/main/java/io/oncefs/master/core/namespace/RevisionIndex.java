@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A metadata restore does not visit the files. It raises the ids above all earlier ones, and a
  * file from before it begins a revision when it next grows. That revision takes its number from
  * above the raised ids too, so the lost masters cannot have used it.
+ *
+ * <p>A mirror's copy has the revisions of its source. After the promotion, it also begins a
+ * revision when it next grows. That number skips a gap, so the source cannot have used it.
  */
 public final class RevisionIndex {
   private final RowSource source;
@@ -23,7 +26,10 @@ public final class RevisionIndex {
   /** The first id after the last restore; 0 if there was none, or if revisions are not recorded. */
   private final long restoredBelow;
 
+  private final long gap;
+
   public RevisionIndex(RowSource source) {
+    this.gap = Counters.read(source, Counter.REVISION_GAP);
     this.source = source;
     long firstId = Counters.read(source, Counter.SPARED_TO);
     this.restoredBelow =
@@ -32,14 +38,14 @@ public final class RevisionIndex {
 
   public Revisions of(FileRow row) {
     boolean restored = row.id().value() < restoredBelow;
-    if (row.directory() || (!restored && row.edits().truncations().count() == 0)) {
+    if (row.directory() || (!restored && gap == 0 && row.edits().truncations().count() == 0)) {
       return Revisions.NONE;
     }
     Revisions stored =
         Objects.requireNonNullElse(
             source.rows(NamespaceTables.REVISIONS).get(row.id()), Revisions.NONE);
     return restored && stored.latest() <= restoredBelow
-        ? new Revisions(stored.entries(), true)
+        ? new Revisions(stored.entries(), true, stored.origin())
         : stored;
   }
 
@@ -59,7 +65,12 @@ public final class RevisionIndex {
       return null;
     }
     Revisions known = of(before);
-    long number = Math.max(Math.max(known.latest(), truncations), restoredBelow) + 1;
+    boolean inherited = known.origin() != 0 && known.pending();
+    if (inherited && !cut && new MirrorIndex(source).enclosing(after) != null) {
+      return null;
+    }
+    long number =
+        Math.max(Math.max(known.latest(), truncations), restoredBelow) + (inherited ? gap : 1);
     return cut || known.pending()
         ? known.then(
             new Revisions.Entry(number, Math.min(before.sealedLength(), after.sealedLength())))

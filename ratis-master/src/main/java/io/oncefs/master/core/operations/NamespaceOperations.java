@@ -1,20 +1,26 @@
 package io.oncefs.master.core.operations;
 
+import io.oncefs.common.FileId;
 import io.oncefs.master.core.access.AccessCheck;
 import io.oncefs.master.core.chunks.ChunkPublisher;
 import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
+import io.oncefs.master.core.namespace.MirrorTables;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.RevisionIndex;
 import io.oncefs.master.core.operations.ChangeEvents.Alters;
 import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
@@ -168,7 +174,7 @@ public final class NamespaceOperations {
 
   /**
    * Validates and applies a change that a mirror makes to its own tree. No permission is checked,
-   * and a new entry gets no owner.
+   * snapshots can be changed, and a new entry gets no owner.
    *
    * @param user to whom a retention is attributed; null for an administrator
    */
@@ -178,7 +184,11 @@ public final class NamespaceOperations {
     return problem != null
         ? new Refused(Code.INVALID, problem)
         : recordingEvents(
-            of(change), change, context, now, () -> apply(change, context.as(user), now));
+            of(change),
+            change,
+            context,
+            now,
+            () -> apply(of(change), change, true, context.as(user), now));
   }
 
   private static <C extends Change> Result recordingEvents(
@@ -213,19 +223,46 @@ public final class NamespaceOperations {
         return denied;
       }
     } else if (!context.counters().supports(FeatureLevel.V3)) {
-      return apply(operation, change, context, now);
+      return apply(operation, change, false, context, now);
     }
     Refused mirrored = refusalInMirror(operation, change, context);
     if (mirrored != null) {
       return mirrored;
     }
     long firstId = context.counters().get(Counter.NEXT_FILE);
-    Result result = apply(operation, change, context.as(user), now);
+    Result result = apply(operation, change, false, context.as(user), now);
+    if (result instanceof Result.Entry entry) {
+      noteOwnSetting(change, entry.status().file(), context);
+    }
     NewFileOwners.assign(change, user, firstId, context);
     return result;
   }
 
-  /** Feeds, storage policies and quotas are not mirrored, so the target has its own. */
+  /** A quota or policy that is set in a mirror takes precedence over that of its source. */
+  private static void noteOwnSetting(Change change, FileId entry, OperationContext context) {
+    boolean isQuota = change instanceof SetQuota;
+    if ((!isQuota && !(change instanceof FileChange.SetPolicy))
+        || !context.counters().supports(FeatureLevel.V9)) {
+      return;
+    }
+    TableSource tables = context.namespace().tables();
+    boolean inMirror =
+        new MirrorIndex(tables::table).enclosing(context.namespace().tree().existing(entry))
+            != null;
+    TableSpec<FileId, ?> settings = isQuota ? NamespaceTables.QUOTAS : NamespaceTables.POLICIES;
+    boolean isSet = tables.table(settings).get(entry) != null;
+    context
+        .namespace()
+        .set(
+            isQuota ? MirrorTables.OWN_QUOTAS : MirrorTables.OWN_POLICIES,
+            entry,
+            inMirror && isSet ? Present.HERE : null);
+    if (!isQuota && !inMirror) {
+      MirrorTables.deleteIfPresent(tables, MirrorTables.UNMET_POLICIES, entry);
+    }
+  }
+
+  /** The target of a mirror can have its own feeds, storage policies and quotas. */
   private static <C extends Change> @Nullable Refused refusalInMirror(
       NamespaceOperation<C> operation, C change, OperationContext context) {
     MirrorIndex mirrors = new MirrorIndex(context.namespace().tables()::table);
@@ -239,9 +276,13 @@ public final class NamespaceOperations {
         change instanceof Rename || change instanceof Delete || change instanceof DeleteIf;
     Refused above =
         removes ? mirrors.refusalToRemove(context.walk(operation.paths(change).get(0))) : null;
+    List<String> changed =
+        change instanceof DeleteSnapshot
+            ? operation.paths(change)
+            : operation.modifiedPaths(change);
     return above != null
         ? above
-        : operation.modifiedPaths(change).stream()
+        : changed.stream()
             .map(path -> mirrors.refusalToChange(context.walk(path).deepest()))
             .filter(Objects::nonNull)
             .findFirst()
@@ -250,11 +291,15 @@ public final class NamespaceOperations {
 
   /** Applies a logged change without checking permissions. */
   public static Result apply(Change change, OperationContext context, Stamp now) {
-    return apply(of(change), change, context, now);
+    return apply(of(change), change, false, context, now);
   }
 
   private static <C extends Change> Result apply(
-      NamespaceOperation<C> operation, C change, OperationContext context, Stamp now) {
+      NamespaceOperation<C> operation,
+      C change,
+      boolean byMirror,
+      OperationContext context,
+      Stamp now) {
     if (change instanceof FileChange) {
       context.counters().raiseTo(FeatureLevel.V2);
     } else if (!context.counters().supports(FeatureLevel.V2)) {
@@ -262,7 +307,7 @@ public final class NamespaceOperations {
     }
     for (String path : operation.modifiedPaths(change)) {
       FileRow deepest = context.walk(path).deepest();
-      if (deepest.isInSnapshot()) {
+      if (deepest.isInSnapshot() && !byMirror) {
         return new Refused(
             Code.READ_ONLY,
             path

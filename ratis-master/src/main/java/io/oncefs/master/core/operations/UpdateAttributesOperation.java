@@ -1,5 +1,7 @@
 package io.oncefs.master.core.operations;
 
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.namespace.RevisionIndex;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.row.FileRow;
@@ -37,7 +39,13 @@ final class UpdateAttributesOperation implements PathOperation<UpdateAttributes>
         Stream.ofNullable(change.contentAttribute())
             .map(
                 each ->
-                    each.boundTo(updated.id(), updated.sealedLength(), updated.modifiedMillis()));
+                    each.boundTo(
+                        new FileId(
+                            new RevisionIndex(context.namespace().tables()::table)
+                                .of(updated)
+                                .originalId(updated.id())),
+                        updated.sealedLength(),
+                        updated.modifiedMillis()));
     Stream<String> prefixed =
         context.namespace().properties().attributes(found.id()).stream()
             .map(Attribute::name)

@@ -92,6 +92,11 @@ public final class Counters {
     FEEDS("feeds", 0),
     /** The number of mirrors that are not promoted. */
     MIRRORS("mirrors", 0),
+    /**
+     * How many numbers the first revision of a promoted copy skips, so that its source cannot have
+     * used the same one. It is 0 if no file has inherited its revisions.
+     */
+    REVISION_GAP("revision-gap", 0),
     /** 1 if the balancer is disabled. */
     BALANCING_OFF("balancing-off", 0),
     /** The top directory of the snapshot that is being built; 0 if there is none. */

@@ -128,7 +128,10 @@ public final class TransactionIndex {
                         new Numbered(name, earlier + 1), new Numbered(name, commit.sequence())),
                 NamedCommit.ABORTED_MAX);
     return new NamedCommit(
-        name, commit.sequence(), aborted.stream().map(Numbered::sequence).sorted().toList());
+        name,
+        commit.sequence(),
+        aborted.stream().map(Numbered::sequence).sorted().toList(),
+        new TransactionOwners(rows).claimant(name));
   }
 
   /** Returns the undecided transactions of a name whose sequence is below a bound, in order. */

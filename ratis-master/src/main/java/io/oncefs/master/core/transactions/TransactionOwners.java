@@ -17,6 +17,7 @@ import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
 import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.List;
@@ -60,6 +61,19 @@ public final class TransactionOwners {
     }
     Permission claim = name.isEmpty() ? null : rows.rows(NAMES).get(name);
     return claim == null ? null : claim.owner();
+  }
+
+  /** Returns the user who has claimed a name; empty if none has. */
+  String claimant(String name) {
+    Permission claim = rows.rows(NAMES).get(name);
+    return claim == null ? "" : claim.owner();
+  }
+
+  /** Gives a name the owner that it has on the source of a mirror. */
+  static void claim(TableSource tables, NamedCommit commit) {
+    if (!commit.owner().isEmpty()) {
+      tables.table(NAMES).put(commit.name(), new Permission(commit.owner(), "", PRIVATE));
+    }
   }
 
   /** Returns the reason why the user may not take a step; null if it may. */

@@ -314,7 +314,8 @@ public final class Transactions {
     if (written == null) {
       return wrongLengths(row);
     }
-    Result objection = parts.vote(written, false);
+    Result objection = refusalInMirror(row);
+    objection = objection != null ? objection : parts.vote(written, false);
     if (objection != null) {
       return objection;
     }
@@ -345,6 +346,7 @@ public final class Transactions {
     List<TransactionRow> earlier =
         name.isEmpty() ? List.of() : index.named(name, row.status().sequence());
     Result objection = unlessInOrder(earlier, now);
+    objection = objection != null ? objection : refusalInMirror(row);
     objection = objection != null ? objection : parts.vote(written, true);
     if (objection != null) {
       return objection;
@@ -390,6 +392,24 @@ public final class Transactions {
           Objects.requireNonNull(index.row(each.transaction())), State.COMMITTED, placed, now);
     }
     return new Result.Cleared(round.members().size());
+  }
+
+  /** A tree can become read-only after a transaction has added its parts. */
+  private @Nullable Refused refusalInMirror(TransactionRow row) {
+    MirrorIndex mirrors = new MirrorIndex(namespace.tables()::table);
+    return row.status().parts().stream()
+        .map(each -> mirrors.refusalToCommit(each.target(), row.id()))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the prepared transactions. */
+  public List<TransactionStatus> prepared() {
+    return index.allUndecided().stream()
+        .filter(each -> each.state() == State.PREPARED)
+        .map(TransactionRow::status)
+        .toList();
   }
 
   /** A commit must not overtake a prepared sequence, which could then never commit. */
@@ -514,6 +534,7 @@ public final class Transactions {
           tables.replaceAborted(
               last == null || last.id() < mirror.row().id() ? 0 : last.status().sequence(), each);
           recorded.add(each);
+          TransactionOwners.claim(namespace.tables(), each);
         }
         long id = counters.getAndIncrement(Counter.NEXT_FILE);
         TransactionStatus status =

@@ -4,6 +4,7 @@ import io.oncefs.client.FeedInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Retention;
+import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -14,8 +15,10 @@ import io.oncefs.ops.cli.file.ClusterOptions;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code feed}: manages which directory trees record their changes. */
 @Command(
@@ -23,6 +26,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = "Manages the change feeds that `oncefs watch` reads.")
 public final class FeedCommand {
+  @Spec private CommandSpec command = CommandSpec.create();
+
   @Command(
       name = "enable",
       mixinStandardHelpOptions = true,
@@ -77,7 +82,19 @@ public final class FeedCommand {
           String path)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
+      boolean mirrored =
+          fs.feeds().stream().anyMatch(each -> each.path().equals(path) && each.mirrored());
       fs.disableFeed(path);
+      if (mirrored) {
+        command
+            .commandLine()
+            .getErr()
+            .println(
+                "warning: a mirror has used the feed of "
+                    + Printable.of(path)
+                    + "; if it still exists, it cannot continue, and needs a new directory");
+        command.commandLine().getErr().flush();
+      }
     }
     return 0;
   }

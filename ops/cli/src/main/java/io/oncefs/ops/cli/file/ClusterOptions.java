@@ -216,6 +216,11 @@ public final class ClusterOptions implements MastersOrigin {
     }
   }
 
+  /** Returns the configuration, for a client of a second cluster. */
+  public Settings clientSettings() throws CommandFailure {
+    return settings(Section.CLIENT);
+  }
+
   /** Makes a command that runs as a daemon log like a server, and returns its configuration. */
   public Settings startDaemon() throws CommandFailure {
     Settings settings = settings(Section.CLIENT);

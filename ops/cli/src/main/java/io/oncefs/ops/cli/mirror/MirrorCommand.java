@@ -1,8 +1,10 @@
 package io.oncefs.ops.cli.mirror;
 
-import io.oncefs.client.Mirror;
+import io.oncefs.client.MirrorDifference;
 import io.oncefs.client.MirrorInfo;
 import io.oncefs.client.MirrorOptions;
+import io.oncefs.client.MirrorPair;
+import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Retention;
@@ -18,12 +20,12 @@ import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,24 +41,13 @@ public final class MirrorCommand {
       name = "run",
       mixinStandardHelpOptions = true,
       description =
-          "Runs a mirror in the foreground, until it is promoted. The usual options select the"
-              + " target cluster. The process keeps no state, and a second one waits to take over.",
+          "Runs a mirror in the foreground, until a failover. It turns around after a switchover or"
+              + " a reversal. The usual options select the target cluster. The process keeps no"
+              + " state, and a second one waits to take over.",
       footer = "oncefs mirror run --from east-1:9640,east-2:9640,east-3:9640 /logs /logs")
   int run(
       @Mixin ClusterOptions cluster,
-      @Option(
-              names = "--from",
-              required = true,
-              paramLabel = "HOST:PORT,...",
-              description = "The masters of the source cluster.")
-          String from,
-      @Option(
-              names = "--from-tls",
-              paramLabel = "DIR",
-              description =
-                  "The directory with an administrator's certificate for the source cluster."
-                      + " Default: the same as for the target.")
-          @Nullable Path fromTls,
+      @Mixin SiteOptions from,
       @Option(
               names = "--bandwidth",
               paramLabel = "SIZE",
@@ -86,27 +77,166 @@ public final class MirrorCommand {
       throws CommandFailure, OnceFsException {
     Settings settings = cluster.startDaemon();
     try (OnceFs targetFs = cluster.connect();
-        OnceFs sourceFs = connect(from, fromTls, settings);
-        Mirror mirror =
-            targetFs.mirrorFrom(
-                sourceFs,
-                ClusterPath.normalize(source),
-                target,
-                new MirrorOptions(bytesPerSecond, failback))) {
-      mirror.awaitPromotion();
+        OnceFs sourceFs = from.connect(settings)) {
+      new MirrorRun(
+              sourceFs,
+              ClusterPath.normalize(source),
+              targetFs,
+              target,
+              new MirrorOptions(bytesPerSecond, failback))
+          .run();
     }
-    LoggerFactory.getLogger(Mirror.class).info("{} was promoted, so this mirror has ended", target);
     return 0;
   }
 
-  private static OnceFs connect(String masters, @Nullable Path tls, Settings settings)
-      throws CommandFailure {
-    try {
-      return tls == null
-          ? OnceFs.builder(masters, settings.forClients()).connect()
-          : OnceFs.builder(masters, settings.changedForClients()).tls(tls).connect();
-    } catch (IllegalArgumentException invalid) {
-      throw new CommandFailure(ExitCode.USAGE, "source: " + invalid.getMessage(), null, invalid);
+  @Command(
+      name = "switchover",
+      mixinStandardHelpOptions = true,
+      description =
+          "Makes the target the writable side and the source its mirror, without losing a record."
+              + " Writers are refused in between. It takes the arguments of `mirror run`, which"
+              + " must be running. Repeat it if it is interrupted.",
+      footer = "oncefs mirror switchover --from east-1:9640,east-2:9640,east-3:9640 /logs /logs")
+  int switchover(
+      @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
+      @Mixin SiteOptions from,
+      @Option(
+              names = "--timeout",
+              paramLabel = "DURATION",
+              defaultValue = "1m",
+              converter = Quantities.Age.class,
+              description =
+                  "How long to wait for the mirror to catch up. The source is then writable again."
+                      + " Default: ${DEFAULT-VALUE}.")
+          Duration timeout,
+      @Option(
+              names = "--cancel",
+              description = "Make the source writable again after an interrupted switchover.")
+          boolean cancel,
+      @Parameters(
+              index = "0",
+              paramLabel = "SOURCE",
+              description = "The directory on the source cluster.")
+          String source,
+      @Parameters(
+              index = "1",
+              paramLabel = "TARGET",
+              converter = ClusterPath.class,
+              description = "The mirror's directory on the target cluster.")
+          String target)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs targetFs = cluster.connect();
+        OnceFs sourceFs = from.connect(cluster.clientSettings())) {
+      MirrorPair pair = targetFs.mirrorPair(sourceFs, ClusterPath.normalize(source), target);
+      if (cancel) {
+        pair.cancelSwitchover();
+        options.say("the source is writable");
+      } else {
+        pair.switchover(timeout, options::say);
+        options.say("switched; point the writers to the target, which the source now mirrors");
+      }
+    }
+    return 0;
+  }
+
+  @Command(
+      name = "reverse",
+      mixinStandardHelpOptions = true,
+      description =
+          "After a failover, makes the old source a mirror of the promoted site. The usual options"
+              + " select the old source. It copies only the difference, and moves the records that"
+              + " only the old source has into /.oncefs-diverged. Repeat it if it is interrupted.",
+      footer = "oncefs mirror reverse --from west-1:9640,west-2:9640,west-3:9640 /logs /logs")
+  int reverse(
+      @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
+      @Mixin SiteOptions from,
+      @Option(
+              names = "--bandwidth",
+              paramLabel = "SIZE",
+              defaultValue = "0",
+              converter = Quantities.Bytes.class,
+              description = "The most bytes to copy per second, such as 50M. Default: no limit.")
+          long bytesPerSecond,
+      @Parameters(
+              index = "0",
+              paramLabel = "SOURCE",
+              description = "The promoted directory, on the cluster that --from names.")
+          String source,
+      @Parameters(
+              index = "1",
+              paramLabel = "TARGET",
+              converter = ClusterPath.class,
+              description = "The directory that was the source before the failover.")
+          String target)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs targetFs = cluster.connect();
+        OnceFs sourceFs = from.connect(cluster.startDaemon())) {
+      MirrorPair.Reversal reversal =
+          targetFs
+              .mirrorPair(sourceFs, ClusterPath.normalize(source), target)
+              .reverse(bytesPerSecond);
+      options.confirm(
+          "reversed, after copying "
+              + reversal.copiedBytes()
+              + " bytes; "
+              + (reversal.diverged().isEmpty()
+                  ? "this site had nothing that the other lacks"
+                  : "what only this site had is in " + reversal.diverged()),
+          Map.of("copiedBytes", reversal.copiedBytes(), "diverged", reversal.diverged()));
+      options.say("start `oncefs mirror run` to keep the copy current");
+    }
+    return 0;
+  }
+
+  @Command(
+      name = "verify",
+      mixinStandardHelpOptions = true,
+      description =
+          "Compares a mirror with its source, and lists what differs. It leaves out what is only"
+              + " due to the lag. It exits with 10 if there are differences.",
+      footer = "oncefs mirror verify --from east-1:9640,east-2:9640,east-3:9640 /logs /logs")
+  int verify(
+      @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
+      @Mixin SiteOptions from,
+      @Option(
+              names = "--quick",
+              description = "Compare names, lengths and properties, and read no bytes.")
+          boolean quick,
+      @Parameters(
+              index = "0",
+              paramLabel = "SOURCE",
+              description = "The directory on the source cluster.")
+          String source,
+      @Parameters(
+              index = "1",
+              paramLabel = "TARGET",
+              converter = ClusterPath.class,
+              description = "The mirror's directory on the target cluster.")
+          String target)
+      throws CommandFailure, OnceFsException {
+    List<MirrorDifference> differences;
+    try (OnceFs targetFs = cluster.connect();
+        OnceFs sourceFs = from.connect(cluster.clientSettings())) {
+      differences =
+          targetFs.mirrorPair(sourceFs, ClusterPath.normalize(source), target).verify(!quick);
+    }
+    print(differences, options);
+    options.say(
+        differences.isEmpty()
+            ? "the copy equals its source"
+            : differences.size() == 1 ? "1 entry differs" : differences.size() + " entries differ");
+    return differences.isEmpty() ? 0 : ExitCode.UNHEALTHY.number();
+  }
+
+  private static void print(List<MirrorDifference> differences, OutputOptions options) {
+    Grid grid = Grid.of("path", "difference", "detail");
+    differences.forEach(
+        each -> grid.row(each.path(), each.kind().name().toLowerCase(Locale.ROOT), each.detail()));
+    if (!differences.isEmpty() || options.wantsJson()) {
+      options.output().print(grid);
     }
   }
 
@@ -127,10 +257,12 @@ public final class MirrorCommand {
             "skippedBytes",
             "skippedEntries",
             "complete",
-            "problem");
+            "problem",
+            "from");
     try (OnceFs fs = cluster.connect()) {
       for (MirrorInfo each : fs.mirrors()) {
-        boolean ended = each.state() == MirrorInfo.State.PROMOTED;
+        boolean ended =
+            each.state() == MirrorInfo.State.PROMOTED || each.state() == MirrorInfo.State.SWITCHING;
         grid.row(
             each.path(),
             each.source(),
@@ -140,7 +272,8 @@ public final class MirrorCommand {
             each.skippedBytes(),
             each.skippedEntries(),
             each.complete(),
-            each.problem());
+            each.problem(),
+            each.sourceMasters());
       }
     }
     options.output().print(grid);
@@ -155,8 +288,9 @@ public final class MirrorCommand {
       name = "promote",
       mixinStandardHelpOptions = true,
       description =
-          "Ends a mirror for good, and makes its tree writable. Stop the source's writers first if"
-              + " they still run.")
+          "Ends a mirror, and makes its tree writable, for a failover. It does not contact the"
+              + " source, whose writers must have stopped. If the source runs, use `mirror"
+              + " switchover`.")
   int promote(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -164,6 +298,12 @@ public final class MirrorCommand {
               names = "--force",
               description = "Promote it even if a directory has not been copied completely.")
           boolean force,
+      @Option(
+              names = "--dry-run",
+              description =
+                  "Change nothing, and say what would be missing. Exit with 5 if it would need"
+                      + " --force.")
+          boolean dryRun,
       @Parameters(
               index = "0",
               paramLabel = "TARGET",
@@ -172,6 +312,10 @@ public final class MirrorCommand {
           String path)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
+      if (dryRun) {
+        return preview(mirrorAt(fs, path), force, options);
+      }
+      MirrorInfo before = mirrorAt(fs, path);
       Retention copied = fs.retentions().get(path);
       fs.promoteMirror(path, force);
       for (MirrorInfo each : fs.mirrors()) {
@@ -185,6 +329,10 @@ public final class MirrorCommand {
                   + each.currentAsOf());
         }
       }
+      String aside = mirrorAt(fs, path).diverged();
+      if (!aside.isEmpty() && !aside.equals(before.diverged())) {
+        options.say("the files that were not copied completely are in " + aside);
+      }
       noteExemption(fs, path, options);
       if (copied != null && !copied.equals(fs.retentions().get(path))) {
         options.say(
@@ -194,6 +342,62 @@ public final class MirrorCommand {
       }
     }
     return 0;
+  }
+
+  private static MirrorInfo mirrorAt(OnceFs fs, String path) throws OnceFsException {
+    return fs.mirrors().stream()
+        .filter(each -> each.path().equals(path))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new NotFound(
+                    path + " is not the directory of a mirror; see `oncefs mirror status`"));
+  }
+
+  /** Says what a promotion would lack, as far as the target knows. */
+  private static int preview(MirrorInfo mirror, boolean force, OutputOptions options) {
+    print(
+        mirror.incomplete().stream()
+            .map(
+                each ->
+                    new MirrorDifference(
+                        each, MirrorDifference.Kind.MISSING, "it is not copied completely"))
+            .toList(),
+        options);
+    if (mirror.state() == MirrorInfo.State.PROMOTED) {
+      options.say(mirror.path() + " is promoted already");
+      return 0;
+    } else if (mirror.state() == MirrorInfo.State.SWITCHING) {
+      options.say(
+          mirror.path()
+              + " is in a switchover, and the other site may be writable; a promotion needs"
+              + " --force");
+    } else if (mirror.complete()) {
+      options.say(
+          "it would have everything that "
+              + mirror.source()
+              + " had at "
+              + mirror.currentAsOf()
+              + "; changes of the last "
+              + millisSince(mirror.currentAsOf())
+              + " ms may be missing");
+    } else {
+      options.say(
+          "the copy is incomplete, so a promotion needs --force; `oncefs mirror verify` lists all"
+              + " differences if the source runs");
+    }
+    if (mirror.skippedBytes() + mirror.skippedEntries() > 0) {
+      options.say(
+          "the mirror has skipped "
+              + mirror.skippedBytes()
+              + " trimmed bytes and "
+              + mirror.skippedEntries()
+              + " entries");
+    }
+    if (!mirror.problem().isEmpty()) {
+      options.say("the mirror is failing: " + mirror.problem());
+    }
+    return mirror.complete() || force ? 0 : ExitCode.EXISTS.number();
   }
 
   /** Says so if the promoted tree is exempt from a retention above it. */

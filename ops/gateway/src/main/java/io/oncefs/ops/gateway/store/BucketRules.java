@@ -11,6 +11,7 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.ops.s3.AccessKeys;
+import io.oncefs.protocol.mirror.BucketRuleFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Stores the CORS and lifecycle rules of buckets, with the gateway's own identity.
@@ -37,7 +37,6 @@ import java.util.regex.Pattern;
 public final class BucketRules {
   private static final String ATTRIBUTE = "rules";
   private static final int DOCUMENT_BYTES_MAX = 60 << 10;
-  private static final Pattern NAME = Pattern.compile("([1-9]\\d{0,17})\\.([a-z]+)");
 
   /** The kinds of documents. */
   public enum Kind {
@@ -158,7 +157,7 @@ public final class BucketRules {
   public List<Long> sweep() throws OnceFsException {
     List<Long> ids = new ArrayList<>();
     for (FileInfo each : own.exists(directory) ? own.list(directory) : List.<FileInfo>of()) {
-      Matcher name = NAME.matcher(each.name());
+      Matcher name = BucketRuleFiles.NAME.matcher(each.name());
       if (name.matches() && isDeleted(Long.parseLong(name.group(1)))) {
         remove(each.path());
       } else if (name.matches() && name.group(2).equals(Kind.LIFECYCLE.suffix())) {

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ETag and the checksum of an object or a part.
  *
- * <p>An upload stores them in an attribute, after the file's id, length and modification time. They
- * apply only while those are unchanged, and the file is in its first revision. Any other file gets
- * an ETag that is derived from its id, its length and its revision. That one has the form of a
- * multipart ETag, so that no client takes it for an MD5 digest.
+ * <p>An upload stores them in an attribute, after the file's original id, length and modification
+ * time. They apply only while those are unchanged, and the file is in its first revision. Any other
+ * file gets an ETag that is derived from its id, its length and its revision. That one has the form
+ * of a multipart ETag, so that no client takes it for an MD5 digest.
  *
  * @param etag without quotes
  * @param algorithm of the checksum, such as {@code CRC32}; empty if there is none
@@ -61,7 +61,7 @@ public record Digests(String etag, String algorithm, String checksum) {
     Matcher stored =
         STORED_WITH_VERSION.matcher(attribute == null ? "" : new String(attribute, UTF_8));
     if (stored.matches()
-        && Long.parseLong(stored.group(1)) == file.id()
+        && Long.parseLong(stored.group(1)) == file.originalId()
         && stored.group(3).equals(etag)
         && file.revisions().at(Long.parseLong(stored.group(2))) == 0) {
       return new Version(
@@ -77,7 +77,7 @@ public record Digests(String etag, String algorithm, String checksum) {
   }
 
   private static Digests derived(FileInfo file, long length) {
-    return derived(file.id(), file.revisions().at(length), length);
+    return derived(file.originalId(), file.revisions().at(length), length);
   }
 
   private static Digests derived(long id, long rewrite, long length) {
@@ -93,7 +93,7 @@ public record Digests(String etag, String algorithm, String checksum) {
   static Digests lookUp(OnceFs fs, FileInfo file, long length) throws IOException {
     return length < COUNTED_LENGTH_MIN || file.revisions().at(length) != 0
         ? derived(file, length)
-        : derived(file.id(), rewrites(fs, file.id(), length), length);
+        : derived(file.originalId(), rewrites(fs, file.id(), length), length);
   }
 
   /** Returns the number of truncations, or 0 if none was below this length. */
@@ -152,6 +152,6 @@ public record Digests(String etag, String algorithm, String checksum) {
   }
 
   private static String versionOf(FileInfo file) {
-    return file.id() + " " + file.length() + " " + file.modifiedMillis() + " ";
+    return file.originalId() + " " + file.length() + " " + file.modifiedMillis() + " ";
   }
 }

@@ -39,7 +39,7 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
     OnceFs fs = from.fs();
     FileInfo clone = fs.clone(source, path);
     // The clone was made by path, and after the offset was checked.
-    if (fs.channel(source).info().id() != end.file()
+    if (fs.channel(source).info().id() != from.info().id()
         || from.channel().range(end.truncations()).unchangedLength() < end.position()
         || from.channel().revisions().at(end.position()) != end.revision()) {
       throw StreamError.unavailable("the source was replaced or cut while it was forked");

@@ -87,7 +87,7 @@ public final class StreamFile {
 
   /** Checks an offset that a client has sent, and returns the bytes after it. */
   Span from(String offset) throws IOException {
-    long id = info().id();
+    long id = info().originalId();
     if (offset.equals("now") || START.matcher(offset).matches()) {
       ReadChannel.Range range = channel().range(0);
       return new Span(
@@ -114,7 +114,7 @@ public final class StreamFile {
   }
 
   private OffsetSpace offsetsOf(ReadChannel.Range latest) throws OnceFsException {
-    return new OffsetSpace(info().id(), latest.truncations(), channel().revisions());
+    return new OffsetSpace(info().originalId(), latest.truncations(), channel().revisions());
   }
 
   /** Reads bytes that are known to be committed. */

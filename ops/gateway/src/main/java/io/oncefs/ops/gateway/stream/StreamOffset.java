@@ -5,9 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A position in a stream. It names its file, the file's truncations and the revision of the bytes
- * before it, so it never points into other bytes than those that its holder has read. Its text
- * sorts correctly, and leaves out revision 0.
+ * A position in a stream. It names its file by the id that all sites share, the file's truncations
+ * and the revision of the bytes before it, so it never points into other bytes than those that its
+ * holder has read. Its text sorts correctly, and leaves out revision 0.
  */
 public record StreamOffset(long file, long truncations, long position, long revision) {
   private static final Pattern TEXT =

@@ -182,7 +182,7 @@ public final class Streams {
         known.revisions = stream.info().revisions();
       }
     }
-    return new OffsetSpace(stream.info().id(), truncations, stream.info().revisions());
+    return new OffsetSpace(stream.info().originalId(), truncations, stream.info().revisions());
   }
 
   /** Moves a stream to the trash, and returns the id of its file. */

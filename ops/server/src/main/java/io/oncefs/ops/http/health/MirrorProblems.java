@@ -41,6 +41,14 @@ final class MirrorProblems {
                   mirror,
                   "is still read-only, because its promotion was interrupted",
                   promote(mirror));
+      case SWITCHING ->
+          mirror.silentMillis() < MirrorStatus.STOPPED_AFTER_MILLIS
+              ? null
+              : problem(
+                  "MIRROR_SWITCHING",
+                  mirror,
+                  "has been read-only for a switchover for " + mirror.silentMillis() / 1_000 + " s",
+                  "repeat oncefs mirror switchover to complete it, or add --cancel");
       case COPYING, FOLLOWING -> behind(mirror);
       case PROMOTED -> null;
     };

@@ -59,12 +59,18 @@ final class CheckedMirror {
             random.nextInt(4) == 0 ? 500_000 : 0,
             false,
             1 + random.nextInt(random.nextBoolean() ? 4 : 40),
-            (2 + random.nextInt(20)) * SECOND);
+            (2 + random.nextInt(20)) * SECOND,
+            anyPatience(random));
     this.processes =
         List.of(
             new SimMirror(source, target, settings, run, faults),
             new SimMirror(source, target, settings, run, faults));
     this.operator = target.addClient(() -> {});
+  }
+
+  /** Returns a patience that is often so short that healthy files are postponed too. */
+  static long anyPatience(SplittableRandom random) {
+    return (2 * SECOND) >> (4 * random.nextInt(3));
   }
 
   void start() {

@@ -238,7 +238,11 @@ final class MirrorOracle {
   /** A forced promotion reveals these files, as its documentation says. */
   private void findUnreadable(RowSource rows, Map<FileId, String> expected) {
     unreadable.clear();
-    if (isListing()) {
+    MirrorIndex index = new MirrorIndex(rows);
+    long id = Objects.requireNonNull(mirror).id();
+    List<FileId> late = index.late(id, Integer.MAX_VALUE);
+    hitIf(!late.isEmpty(), CoverageProbe.MIRROR_LATE);
+    if (isListing() || !late.isEmpty()) {
       expected.forEach(
           (file, path) -> {
             if (new IncompleteCopies(rows)
@@ -249,6 +253,10 @@ final class MirrorOracle {
           });
       hitIf(!unreadable.isEmpty(), CoverageProbe.MIRROR_INCOMPLETE);
     }
+    // A late copy that waits in the staging directory has no path yet.
+    late.stream()
+        .filter(each -> Objects.requireNonNull(index.copyOf(id, each)).state().held())
+        .forEach(unreadable::add);
   }
 
   private static CopyRow originOf(RowSource rows, FileRow file) {
@@ -330,12 +338,15 @@ final class MirrorOracle {
     return missing == 0;
   }
 
-  /** Returns the last sequence of each name that the copy has, after the promotion. */
+  /**
+   * Returns the last sequence of each name that the copy has, after the promotion. That of {@link
+   * SiteWriters} belongs to another mirror.
+   */
   Map<String, Long> lastSequences() {
     Map<String, Long> last = new TreeMap<>();
     for (Commit each : commits) {
       TransactionRow row =
-          each.name().isEmpty()
+          each.name().isEmpty() || each.name().equals(SiteWriters.NAME)
               ? null
               : targetCluster
                   .read(
@@ -371,8 +382,13 @@ final class MirrorOracle {
 
   /** Returns how the target's tree differs from the source's. */
   List<String> differences() {
-    Map<String, String> expected = sourceCluster.read(source::describe);
-    Map<String, String> actual = targetCluster.read(target::describe);
+    boolean inherits = sourceCluster.read(Counters::level).includes(FeatureLevel.V9);
+    return differences(
+        sourceCluster.read(rows -> source.describe(rows, inherits)),
+        targetCluster.read(rows -> target.describe(rows, inherits)));
+  }
+
+  static List<String> differences(Map<String, String> expected, Map<String, String> actual) {
     return Stream.concat(expected.keySet().stream(), actual.keySet().stream())
         .distinct()
         .filter(path -> !Objects.equals(expected.get(path), actual.get(path)))

@@ -6,12 +6,13 @@ import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.nemesis.Nemesis;
 import io.oncefs.runtime.FaultHandler;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The second cluster of a simulation, with two mirror processes and faults of its own. In half of
  * the runs it is promoted at a random moment. In the others it must first become equal to the
  * source. It also runs a {@link LocalMirror}, for the cases that the source's workload may not
- * have.
+ * have, and in half of the runs {@link SwitchingSites}.
  */
 public final class MirrorSite {
 
@@ -27,6 +28,7 @@ public final class MirrorSite {
   private final LocalMirror local;
   private final SteadyWriter steady;
   private final boolean promotesEarly;
+  private final @Nullable SwitchingSites sites;
 
   public MirrorSite(
       SimCluster source,
@@ -43,6 +45,10 @@ public final class MirrorSite {
     this.local = new LocalMirror(target, run, faults);
     this.promotesEarly = random.nextBoolean();
     this.steady = new SteadyWriter(source, (sourceRoot.equals("/") ? "" : sourceRoot) + "/steady");
+    this.sites =
+        random.nextBoolean()
+            ? new SwitchingSites(target, source.coverage().counts(), run, faults)
+            : null;
   }
 
   /**
@@ -53,6 +59,9 @@ public final class MirrorSite {
     target.start();
     mirror.start();
     local.start();
+    if (sites != null) {
+      sites.start();
+    }
     if (random.nextInt(3) > 0) {
       mirror.awaitFollowing();
     }
@@ -67,6 +76,9 @@ public final class MirrorSite {
     nemesis.begin();
     mirror.operate();
     local.begin();
+    if (sites != null) {
+      sites.begin();
+    }
   }
 
   /** Completes the promotion after the last fault, and checks the result. */
@@ -79,6 +91,9 @@ public final class MirrorSite {
     steady.stop();
     mirror.check();
     local.finish();
+    if (sites != null) {
+      sites.finish();
+    }
     target.masters.forEach(each -> each.brokenInvariants().forEach(run::anomaly));
     target.allNodes().forEach(SimNode::kill);
   }

@@ -84,6 +84,11 @@ abstract class Script {
                 }));
   }
 
+  /** Makes the present step the last one. */
+  final void stop() {
+    stepsLeft = 0;
+  }
+
   /** Waits for the last step, after the last fault. */
   final void awaitEnd() {
     for (int i = 0; i < POLLS_MAX && !ended; i++) {

@@ -64,6 +64,14 @@ final class SimMirror {
     mayGiveUp = true;
   }
 
+  /** Starts the process again if it has ended. */
+  void startIfEnded() {
+    if (lastMessage.isEmpty()) {
+      lastMessage = "started";
+      restart();
+    }
+  }
+
   private void restart() {
     if (host != null) {
       host.kill();

@@ -10,6 +10,7 @@ import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.namespace.RevisionIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.row.ChunkSpan;
@@ -19,8 +20,10 @@ import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.file.EntryState;
 import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.file.Revisions;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -151,6 +154,23 @@ final class TreeHistory {
   }
 
   /**
+   * Returns the present bytes of a file at their offsets. Those before its first offset are zeros.
+   */
+  byte[] content(RowSource rows, FileRow file) {
+    byte[] all = new byte[(int) length(rows, file)];
+    for (FileExtent each : new ChunkIndex(rows).firstExtents(file.id(), Integer.MAX_VALUE)) {
+      ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+      batches(rows, each.chunk().id())
+          .forEach(batch -> chunk.writeBytes(batch.payload().toBytes()));
+      int count = each.span().equals(ChunkSpan.WHOLE) ? chunk.size() : (int) each.span().length();
+      System.arraycopy(
+          chunk.toByteArray(), (int) each.span().offset(), all, (int) each.start(), count);
+    }
+    Arrays.fill(all, 0, (int) file.edits().firstOffset(), (byte) 0);
+    return all;
+  }
+
+  /**
    * Returns the appends of named writers that a version has whole, in order. Those that were cut
    * off and came back with a clone count as truncated.
    */
@@ -180,17 +200,22 @@ final class TreeHistory {
     return appends;
   }
 
-  /** Describes everything but the bytes of each entry that a complete mirror must have too. */
-  Map<String, String> describe(RowSource rows) {
+  /**
+   * Describes everything but the bytes of each entry that a complete mirror must have too.
+   *
+   * @param inherits whether that includes what needs feature level 9 on both sides
+   */
+  Map<String, String> describe(RowSource rows, boolean inherits) {
     Map<String, String> described = new TreeMap<>();
     entries.forEach(
         (path, row) ->
             described.put(
                 path,
-                stateOfCopy(rows, path, row)
+                stateOfCopy(rows, path, row, inherits)
                     + (row.directory()
                         ? ""
-                        : " from "
+                        : (inherits ? identity(rows, row) : "")
+                            + " from "
                             + row.edits().firstOffset()
                             + " to "
                             + length(rows, row)
@@ -202,10 +227,42 @@ final class TreeHistory {
     return described;
   }
 
-  private static EntryState stateOfCopy(RowSource rows, String path, FileRow row) {
+  /** Returns what the offsets and ETags at the end of a file are made of. */
+  private String identity(RowSource rows, FileRow file) {
+    Revisions revisions = new RevisionIndex(rows).of(file);
+    return " of file "
+        + revisions.originalId(file.id())
+        + " in revision "
+        + revisions.at(length(rows, file)).number()
+        + " after "
+        + file.edits().truncations().count()
+        + " truncations";
+  }
+
+  private static String stateOfCopy(RowSource rows, String path, FileRow row, boolean inherits) {
     EntryState own = EventRecorder.stateOf(rows, row);
     EntryState state =
         path.isEmpty() ? new PropertyIndex(rows).withInheritedRetention(row, own) : own;
-    return rows.rows(NamespaceTables.SNAPSHOTS).get(row.id()) == null ? state : state.exempt();
+    EntryState.Extras extras =
+        (path.isEmpty() ? new PropertyIndex(rows).withInheritedPolicy(row, state) : state).extras();
+    if (!inherits || extras == null) {
+      return (rows.rows(NamespaceTables.SNAPSHOTS).get(row.id()) == null ? state : state.exempt())
+          .with(null)
+          .toString();
+    }
+    EntryState.InSnapshot snapshot = extras.snapshot();
+    return state.with(null)
+        + " "
+        + extras.quota()
+        + " "
+        + extras.policy()
+        + (snapshot == null
+            ? ""
+            : " in a snapshot of "
+                + snapshot.createdMillis()
+                + " with "
+                + snapshot.saved()
+                + " "
+                + snapshot.keyPolicy());
   }
 }

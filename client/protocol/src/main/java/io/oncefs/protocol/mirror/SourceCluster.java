@@ -1,0 +1,17 @@
+package io.oncefs.protocol.mirror;
+
+import io.oncefs.common.ClusterId;
+import io.oncefs.protocol.cluster.FeatureLevel;
+
+/**
+ * The cluster that a mirror copies from, as its process has last seen it.
+ *
+ * @param masters the addresses that the process uses, separated by commas
+ * @param level the number of its feature level
+ */
+public record SourceCluster(ClusterId id, String masters, int level) {
+  /** Returns whether its files record the revisions that a switch between sites relies on. */
+  public boolean recordsRevisions() {
+    return level >= FeatureLevel.V9.number();
+  }
+}

@@ -61,7 +61,7 @@ public record Failure(
     DEADLINE_EXCEEDED,
     /** The file is final. The record was not written. */
     FINISHED,
-    /** The path is in a snapshot. */
+    /** The path is in a snapshot or a mirror. */
     READ_ONLY,
     /** The operation would exceed a quota, which is the detail. */
     QUOTA_EXCEEDED,
@@ -97,7 +97,7 @@ public record Failure(
 
   /** Returns whether the masters refused to open a tail, so that the last chunk is sealed. */
   public boolean isRefusalToGrow() {
-    return kind == Kind.FINISHED || kind == Kind.QUOTA_EXCEEDED;
+    return kind == Kind.FINISHED || kind == Kind.QUOTA_EXCEEDED || kind == Kind.READ_ONLY;
   }
 
   /** Returns whether the request got no final answer, so that repeating it may succeed. */

@@ -270,7 +270,8 @@ final class ActiveFiles {
       MirrorStep.Settle settle = each.settle();
       if (bySource.get(source) != each) {
         continue;
-      } else if (settle != null) {
+      }
+      if (settle != null) {
         steps.add(settle);
         forget(source);
       } else if (each.late && each.isGone()) {

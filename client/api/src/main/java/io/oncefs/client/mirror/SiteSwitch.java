@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +56,7 @@ public final class SiteSwitch implements AutoCloseable {
   }
 
   private <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> operation) {
-    return CompletableFuture.supplyAsync(operation, loop).thenCompose(Function.identity());
+    return Link.done().thenComposeAsync(started -> operation.get(), loop);
   }
 
   /**
@@ -299,8 +298,8 @@ public final class SiteSwitch implements AutoCloseable {
                               .map(
                                   each ->
                                       new SwitchStep.Adopt(
-                                          each.source(),
-                                          each.file().file(),
+                                          /* file= */ each.source(),
+                                          /* source= */ each.file().file(),
                                           each.state().ownTruncations(),
                                           each.state().ownLastChunk()))
                               .toList();

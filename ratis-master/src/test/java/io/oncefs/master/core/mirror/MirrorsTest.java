@@ -95,10 +95,14 @@ class MirrorsTest {
   @Test
   void aCopyIsPrivateUntilItsDirectoryHasItsOwnState() {
     placeFile(false);
-    assertEquals(STATE, state.read(rows -> EventRecorder.stateOf(rows, find("/copy/d/f"))));
+    assertEquals(
+        STATE, state.read(rows -> EventRecorder.stateOf(rows, find("/copy/d/f")).with(null)));
     assertEquals(
         0b111_000_000,
-        (int) state.read(rows -> EventRecorder.stateOf(rows, find("/copy/d")).permission().mode()));
+        (int)
+            state.read(
+                rows ->
+                    EventRecorder.stateOf(rows, find("/copy/d")).with(null).permission().mode()));
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.ReadOnly;
 import io.oncefs.ops.s3.AccessKeys;
 import java.io.IOException;
 import java.util.List;
@@ -105,6 +106,9 @@ public final class LifecyclePass {
         }
       } catch (PermissionDenied notOurs) {
         denied++;
+      } catch (ReadOnly mirror) {
+        // A mirror follows the deletions of its source, whose gateways apply the same rules.
+        return;
       } catch (NotFound | NotADirectory deleted) {
         // A client or another gateway was faster.
       } catch (Interrupted | ClientClosed stopping) {

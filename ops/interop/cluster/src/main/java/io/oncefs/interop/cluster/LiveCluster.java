@@ -156,6 +156,18 @@ public final class LiveCluster implements AutoCloseable {
     }
   }
 
+  /** Kills every master, chunkserver and gateway. */
+  public void killAll() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("run"))) {
+      for (Path each : files.toList()) {
+        String name = String.valueOf(each.getFileName());
+        if (name.endsWith(".pid")) {
+          kill(name.substring(0, name.lastIndexOf('.')));
+        }
+      }
+    }
+  }
+
   /** Starts the servers that were killed, and waits until they are ready. */
   public void restartKilled() throws IOException, InterruptedException {
     oncefs("bootstrap-quorum", "--existing", dir());

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the manual's failover and failback, with the Kafka sink and the log shipper as writers.
+ * Follows the manual's runbook, with the Kafka sink, the log shipper and an HTTP producer as
+ * writers.
  */
 @Tag("full")
 class MirrorFailoverTest {
@@ -85,6 +86,83 @@ class MirrorFailoverTest {
       produce(producer);
       awaitEverything(east);
     }
+  }
+
+  @Test
+  void everyRecordIsStoredOnceThroughSwitchoversAFailoverAndAReversal() throws Exception {
+    try (LiveCluster east = LiveCluster.startSecure(2);
+        LiveCluster west = LiveCluster.startSecure(2);
+        Broker broker = new Broker(directory);
+        Worker worker = new Worker(directory, broker);
+        KafkaProducer<String, String> producer = broker.producer(Map.of())) {
+      broker.createTopic("orders", 1);
+      Map<LiveCluster, StreamUser.Site> gateways =
+          Map.of(east, StreamUser.Site.of(east, "kafka"), west, StreamUser.Site.of(west, "kafka"));
+      StreamUser user = new StreamUser("/kafka/events");
+      produce(producer);
+      Process shipper = startWriters(east, worker);
+      user.runAt(gateways.get(east));
+      Process mirror = startMirror(east, west, false);
+      awaitEverything(west);
+
+      for (List<LiveCluster> sites : List.of(List.of(east, west), List.of(west, east))) {
+        // The writers are busy while their site becomes read-only.
+        produce(producer);
+        between(sites.get(0), sites.get(1), "switchover");
+        long acknowledged = user.stop();
+        stopWriters(shipper, worker);
+        assertEquals(0, user.rewoundRecords() + user.refusedOffsets());
+        shipper = startWriters(sites.get(1), worker);
+        user.runAt(gateways.get(sites.get(1)));
+        await().atMost(Duration.ofMinutes(2)).until(() -> user.recordsRead() > acknowledged);
+        awaitEverything(sites.get(1));
+        awaitEverything(sites.get(0));
+      }
+      assertEquals(0, user.rewoundRecords() + user.refusedOffsets());
+
+      // The mirror misses the next stage, which the writers must therefore send again.
+      mirror.destroyForcibly().waitFor();
+      long copied = user.recordsRead();
+      produce(producer);
+      awaitEverything(east);
+      await().atMost(Duration.ofMinutes(2)).until(() -> user.recordsRead() > copied + 10);
+      east.killAll();
+      long acknowledged = user.stop();
+      west.oncefs("mirror", "promote", "/kafka");
+      stopWriters(shipper, worker);
+      startWriters(west, worker);
+      user.runAt(gateways.get(west));
+      produce(producer);
+      awaitEverything(west);
+
+      east.restartKilled();
+      String reversal = between(west, east, "reverse");
+      assertTrue(reversal.contains("/.oncefs-diverged/kafka-"), reversal);
+      startMirror(east, west, false);
+      produce(producer);
+      awaitEverything(east);
+      await().atMost(Duration.ofMinutes(2)).until(() -> user.recordsRead() > acknowledged);
+      user.stop();
+      assertTrue(user.rewoundRecords() > 0 && user.refusedOffsets() > 0);
+      try (OnceFs fs = west.client()) {
+        user.assertStoredAndReadOnce(read(fs, "/kafka/events"));
+      }
+      assertEquals("[]", between(west, east, "verify").replaceAll("\\s", ""));
+    }
+  }
+
+  private static String between(LiveCluster source, LiveCluster target, String command)
+      throws Exception {
+    return target.oncefs(
+        "mirror",
+        command,
+        "--from",
+        source.masters(),
+        "--from-tls",
+        source.directory().resolve("tls").toString(),
+        "--output=json",
+        "/kafka",
+        "/kafka");
   }
 
   private Path log() {

@@ -83,6 +83,9 @@ public final class MirrorSite {
 
   /** Completes the promotion after the last fault, and checks the result. */
   public void finish() {
+    if (sites != null) {
+      sites.finish();
+    }
     if (!promotesEarly) {
       steady.stop();
       mirror.awaitEqual();
@@ -91,9 +94,6 @@ public final class MirrorSite {
     steady.stop();
     mirror.check();
     local.finish();
-    if (sites != null) {
-      sites.finish();
-    }
     target.masters.forEach(each -> each.brokenInvariants().forEach(run::anomaly));
     target.allNodes().forEach(SimNode::kill);
   }

@@ -43,6 +43,9 @@ final class SiteWriters extends Script {
   /** The notes that this site has acknowledged. */
   final List<String> notes = new ArrayList<>();
 
+  /** The notes that it has refused as read-only. A user would send them to the other site. */
+  final List<String> refused = new ArrayList<>();
+
   private final SiteTree site;
   private int names;
 
@@ -78,7 +81,14 @@ final class SiteWriters extends Script {
       case 3, 4, 5 -> commit(session);
       case 6, 7, 8 ->
           append(session, site.root() + NOTES, bytes("<" + unique + ">"))
-              .thenRun(() -> notes.add("<" + unique + ">"));
+              .whenComplete(
+                  (done, thrown) -> {
+                    if (thrown == null) {
+                      notes.add("<" + unique + ">");
+                    } else if (OperationFailed.failureOf(thrown).kind() == Failure.Kind.READ_ONLY) {
+                      refused.add("<" + unique + ">");
+                    }
+                  });
       case 9, 10 -> append(session, edited, anyBytes(2_000));
       case 11 ->
           create(session, edited)

@@ -112,14 +112,20 @@ final class SwitchOracle {
     }
   }
 
-  /** Checks that each acknowledged note is on the active site once, or in diverged data. */
-  void checkNotes(SiteTree active, List<String> acknowledged) {
+  /**
+   * Checks that each acknowledged note is on the active site once, or in diverged data, and that no
+   * refused one is.
+   */
+  void checkNotes(SiteTree active, List<String> acknowledged, List<String> refused) {
     String kept = active.read(SiteWriters.NOTES);
     String diverged =
         sites.stream()
             .flatMap(each -> each.files("/" + SiteLocalPaths.DIVERGED).stream())
             .map(SiteTree.File::content)
             .collect(Collectors.joining());
+    refused.stream()
+        .filter(each -> kept.contains(each) || diverged.contains(each))
+        .forEach(each -> run.anomaly("the note " + each + " was refused, but is stored"));
     for (String each : acknowledged) {
       if (kept.indexOf(each) != kept.lastIndexOf(each)
           || !(kept.contains(each) || diverged.contains(each))) {

@@ -229,7 +229,10 @@ final class SwitchingSites {
         run.await(writers.get(index).appendRecord(session), "the last record"));
     long last = run.await(writers.get(index).commit(session), "the last transaction");
     SiteWriters.LEDGERS.forEach(each -> oracle.checkRecords(active, each, last));
-    oracle.checkNotes(active, writers.stream().flatMap(each -> each.notes.stream()).toList());
+    oracle.checkNotes(
+        active,
+        writers.stream().flatMap(each -> each.notes.stream()).toList(),
+        writers.stream().flatMap(each -> each.refused.stream()).toList());
     await(
         "equal sites",
         () ->

@@ -43,7 +43,7 @@ final class Site {
 
   static final long SECOND = 1_000_000_000L;
 
-  private static final FaultHandler FAIL =
+  static final FaultHandler FAIL =
       (what, cause) -> {
         throw new AssertionError(what, cause);
       };

@@ -86,12 +86,14 @@ public final class MirrorPair {
 
   /**
    * Makes the source writable again after a switchover was interrupted. It does nothing if the
-   * source is writable, and does not contact the target.
+   * source is writable.
    *
-   * @throws PreconditionFailed if the switchover has come so far that the target may be writable
+   * @param force whether to do so without asking the target, because that site is lost
+   * @throws PreconditionFailed if the target was promoted, or the switchover has come so far that
+   *     it may be
    */
-  public void cancelSwitchover() throws OnceFsException {
-    boolean unused = run(sites -> sites.cancel().thenApply(done -> true));
+  public void cancelSwitchover(boolean force) throws OnceFsException {
+    boolean unused = run(sites -> sites.cancel(force).thenApply(done -> true));
   }
 
   /**
@@ -101,17 +103,25 @@ public final class MirrorPair {
    * clusters need feature level 9.
    *
    * @param bytesPerSecond the most file content to copy; 0 for no limit
+   * @param problems receives each problem that delays the copy
    * @throws PreconditionFailed if the source is not a promoted mirror, or the target was promoted
    *     after it
    * @throws InvalidArgument if the source was a mirror of another directory or cluster
    */
-  public Reversal reverse(long bytesPerSecond) throws OnceFsException {
+  public Reversal reverse(long bytesPerSecond, Consumer<String> problems) throws OnceFsException {
     MirrorSettings limited =
         MirrorClient.settings(
             settings.source(), settings.target(), new MirrorOptions(bytesPerSecond, false));
     boolean unused = run(sites -> sites.reverse().thenApply(done -> true));
     try (Mirror mirror = new Mirror(limited, host, sourceSession, targetSession)) {
-      while (status().details().stage().isReversing() && !mirror.hasEnded()) {
+      String reported = "";
+      for (MirrorStatus status = status();
+          status.details().stage().isReversing() && !mirror.hasEnded();
+          status = status()) {
+        if (!status.problem().isEmpty() && !status.problem().equals(reported)) {
+          reported = status.problem();
+          problems.accept(reported);
+        }
         pause();
       }
       if (mirror.hasEnded()) {
@@ -143,17 +153,11 @@ public final class MirrorPair {
    *
    * @param content whether to read and compare all bytes, which crosses the network to both sites
    * @throws NotFound if the target is not the directory of a mirror
+   * @throws InvalidArgument if it is a mirror of another directory or cluster
    */
   public List<MirrorDifference> verify(boolean content) throws OnceFsException {
     MirrorStatus before = status();
-    if (!before.source().equals(settings.source())) {
-      throw new InvalidArgument(
-          settings.target()
-              + " is a mirror of "
-              + before.source()
-              + ", not of "
-              + settings.source());
-    }
+    boolean unused = run(sites -> sites.requireSource(before).thenApply(checked -> true));
     TreeComparison comparison = new TreeComparison(source, target, settings, content);
     comparison.compareTrees();
     if (!comparison.differences().isEmpty() && awaitCatchUp()) {

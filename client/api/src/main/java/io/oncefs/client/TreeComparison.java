@@ -92,11 +92,18 @@ final class TreeComparison {
         Found now = found.get(path);
         if (now != null
             && now.difference().kind() != Kind.CONTENT
-            && !Objects.equals(describe(sourceSite, path), before.original())) {
+            && hasChanged(before.original(), describe(sourceSite, path), now.difference().kind())) {
           found.remove(path);
         }
       }
     }
+  }
+
+  /** Appends do not excuse a difference of properties. */
+  private static boolean hasChanged(@Nullable Entry before, @Nullable Entry now, Kind kind) {
+    return kind == Kind.PROPERTIES && before != null && now != null
+        ? !before.properties().equals(now.properties()) || before.info().id() != now.info().id()
+        : !Objects.equals(before, now);
   }
 
   private String copyOf(String path) {
@@ -140,19 +147,6 @@ final class TreeComparison {
     String bytes = files && content ? compareBytes(one, other) : "";
     if (!bytes.isEmpty()) {
       return new MirrorDifference(path, Kind.CONTENT, bytes);
-    } else if (files
-        && (one.length() != other.length() || one.firstOffset() != other.firstOffset())) {
-      return new MirrorDifference(
-          path,
-          Kind.LENGTH,
-          "the source has the offsets "
-              + one.firstOffset()
-              + " to "
-              + one.length()
-              + ", and the target "
-              + other.firstOffset()
-              + " to "
-              + other.length());
     }
     List<String> details = new ArrayList<>();
     original
@@ -169,9 +163,22 @@ final class TreeComparison {
                         + " on the target");
               }
             });
-    return details.isEmpty()
-        ? null
-        : new MirrorDifference(path, Kind.PROPERTIES, String.join("; ", details));
+    if (!details.isEmpty()) {
+      return new MirrorDifference(path, Kind.PROPERTIES, String.join("; ", details));
+    }
+    return files && (one.length() != other.length() || one.firstOffset() != other.firstOffset())
+        ? new MirrorDifference(
+            path,
+            Kind.LENGTH,
+            "the source has the offsets "
+                + one.firstOffset()
+                + " to "
+                + one.length()
+                + ", and the target "
+                + other.firstOffset()
+                + " to "
+                + other.length())
+        : null;
   }
 
   /** Returns null if nothing is at the path. */

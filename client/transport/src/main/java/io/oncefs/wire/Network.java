@@ -205,6 +205,13 @@ public final class Network implements AutoCloseable {
   public void close() {
     loop.close();
     lookups.shutdownNow();
+    try {
+      // A lookup that is starting a connection would otherwise find the threads gone, which Netty
+      // logs with a stack trace.
+      boolean unused = lookups.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
     threads
         .shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(CLOSE_MILLIS_MAX);

@@ -177,10 +177,11 @@ final class MirrorSession {
   /** A process that cannot read the source must leave the lease to one that can. */
   private CompletableFuture<FeedPosition> checkSource(MirrorStatus known) {
     FeedPosition position = known.progress().position();
-    boolean willBeRefused =
-        known.phase().compareTo(MirrorStatus.Phase.PROMOTING) >= 0
-            || !known.source().equals(settings.source());
-    if (willBeRefused || known.details().stage() == SwitchStage.DRAINING) {
+    if (known.phase().compareTo(MirrorStatus.Phase.PROMOTING) >= 0) {
+      // The source may be down.
+      return Link.refuse(Failure.Kind.FINISHED, "target: " + settings.target() + " was promoted");
+    } else if (!known.source().equals(settings.source())
+        || known.details().stage() == SwitchStage.DRAINING) {
       return completedFuture(position);
     }
     return link.readFeed(position)

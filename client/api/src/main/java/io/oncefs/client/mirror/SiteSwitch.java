@@ -39,6 +39,9 @@ public final class SiteSwitch implements AutoCloseable {
   /** A switchover freezes the source only once the lag is this small, to keep the outage short. */
   private static final long LAG_MILLIS_MAX = 10_000;
 
+  private static final String STILL_FROZEN =
+      "the source may still be read-only, so repeat or cancel the switchover";
+
   private final EventLoop loop;
 
   /** Connects the clusters in the direction of the settings. */
@@ -81,17 +84,29 @@ public final class SiteSwitch implements AutoCloseable {
                                     forward
                                         .identifySource()
                                         .thenCompose(
-                                            cluster -> {
-                                              Failure refusal =
-                                                  refusalToSwitch(target.orElse(null), cluster);
-                                              return refusal != null
-                                                  ? OperationFailed.future(refusal)
-                                                  : switchover(
-                                                      source.orElse(null),
-                                                      target.orElseThrow(),
-                                                      timeoutNanos,
-                                                      log);
-                                            }))));
+                                            cluster ->
+                                                backward
+                                                    .identifySource()
+                                                    .thenCompose(
+                                                        own -> {
+                                                          Failure refusal =
+                                                              refusalToSwitch(
+                                                                  target.orElse(null), cluster);
+                                                          return refusal != null
+                                                              ? OperationFailed.future(refusal)
+                                                              : switchover(
+                                                                  source.orElse(null),
+                                                                  target.orElseThrow(),
+                                                                  new SwitchStep.Peer(
+                                                                      own,
+                                                                      forward.settings.target(),
+                                                                      target
+                                                                          .orElseThrow()
+                                                                          .details()
+                                                                          .id()),
+                                                                  timeoutNanos,
+                                                                  log);
+                                                        })))));
   }
 
   private @Nullable Failure refusalToSwitch(@Nullable MirrorStatus target, SourceCluster source) {
@@ -129,19 +144,19 @@ public final class SiteSwitch implements AutoCloseable {
   }
 
   private CompletableFuture<Void> switchover(
-      @Nullable MirrorStatus source, MirrorStatus target, long timeoutNanos, Consumer<String> log) {
+      @Nullable MirrorStatus source,
+      MirrorStatus target,
+      SwitchStep.Peer peer,
+      long timeoutNanos,
+      Consumer<String> log) {
     long mirror = target.details().id();
-    boolean begun = source != null && source.details().sourceMirror() == mirror;
+    boolean begun = source != null && peer.isSourceOf(source);
     if (source != null && begun && source.details().stage() == SwitchStage.HANDED_OVER) {
       return takeOver(source, timeoutNanos, log);
     } else if (target.phase().compareTo(Phase.PROMOTING) >= 0) {
       return begun && target.details().stage() == SwitchStage.TOOK_OVER
           ? Link.done()
-          : Link.refuse(
-              Kind.PRECONDITION_FAILED,
-              target.path()
-                  + " was promoted without a switchover; use `oncefs mirror reverse` on the old"
-                  + " source");
+          : promotedMeanwhile(target);
     } else if (target.skippedEntries() > 0) {
       return Link.refuse(
           Kind.PRECONDITION_FAILED,
@@ -152,7 +167,7 @@ public final class SiteSwitch implements AutoCloseable {
     return (begun
             ? Link.done()
             : await(timeoutNanos, () -> mirror(mirror).thenApply(SiteSwitch::obstacleToFreezing)))
-        .thenCompose(ready -> freeze(before, mirror, timeoutNanos))
+        .thenCompose(ready -> freeze(before, peer, timeoutNanos))
         .thenCompose(
             frozen -> {
               log.accept("the source is read-only; waiting for the mirror to copy the rest");
@@ -192,25 +207,15 @@ public final class SiteSwitch implements AutoCloseable {
   }
 
   /** A prepared transaction or an unfinished snapshot delays it. */
-  private CompletableFuture<MirrorStatus> freeze(long before, long mirror, long timeoutNanos) {
-    return backward
-        .identifySource()
-        .thenCompose(
-            cluster ->
-                retrying(
-                    timeoutNanos,
-                    () ->
-                        backward.guarded(
-                            before,
-                            List.of(
-                                new SwitchStep.Freeze(
-                                    new SwitchStep.Peer(
-                                        cluster, forward.settings.target(), mirror))))))
+  private CompletableFuture<MirrorStatus> freeze(
+      long before, SwitchStep.Peer peer, long timeoutNanos) {
+    return retrying(
+            timeoutNanos, () -> backward.guarded(before, List.of(new SwitchStep.Freeze(peer))))
         .thenCompose(frozen -> forward.sourceStatus())
         .thenCompose(
             status ->
                 status.isPresent()
-                        && status.get().details().sourceMirror() == mirror
+                        && peer.isSourceOf(status.get())
                         && status.get().details().stage() == SwitchStage.DRAINING
                     ? completedFuture(status.get())
                     : Link.retry(
@@ -223,26 +228,46 @@ public final class SiteSwitch implements AutoCloseable {
     long id = frozen.details().id();
     return await(timeoutNanos, () -> obstacleToHandOver(frozen.details().sourceMirror()))
         .exceptionallyCompose(thrown -> thawAfter(id, OperationFailed.failureOf(thrown)))
-        .thenCompose(drained -> new BucketRuleCopy(forward).run())
-        .thenCompose(copied -> adopt(id))
-        .thenCompose(adopted -> backward.startSourceFeed())
-        .thenCompose(start -> backward.guarded(id, List.of(new SwitchStep.HandOver(start))))
+        .thenCompose(
+            drained ->
+                new BucketRuleCopy(forward)
+                    .run()
+                    .thenCompose(copied -> adopt(id))
+                    .thenCompose(adopted -> backward.startSourceFeed())
+                    .thenCompose(
+                        start -> backward.guarded(id, List.of(new SwitchStep.HandOver(start))))
+                    .exceptionallyCompose(
+                        thrown -> withAdvice(OperationFailed.failureOf(thrown), STILL_FROZEN)))
         .thenApply(handed -> frozen);
   }
 
+  private static <T> CompletableFuture<T> withAdvice(Failure cause, String advice) {
+    return Link.refuse(cause.kind(), cause.message() + "; " + advice);
+  }
+
+  /** A precondition fails only if the target was promoted. The source must then stay read-only. */
   private CompletableFuture<Void> thawAfter(long id, Failure cause) {
+    if (cause.kind() == Kind.PRECONDITION_FAILED) {
+      return OperationFailed.future(cause);
+    }
     return backward
         .guarded(id, List.of(new SwitchStep.Thaw()))
         .handle((thawed, thrown) -> thrown == null)
         .thenCompose(
             thawed ->
-                Link.refuse(
-                    cause.kind(),
-                    cause.message()
-                        + (thawed
-                            ? "; the switchover is cancelled, and the source is writable again"
-                            : "; the source may still be read-only, so repeat or cancel the"
-                                + " switchover")));
+                withAdvice(
+                    cause,
+                    thawed
+                        ? "the switchover is cancelled, and the source is writable again"
+                        : STILL_FROZEN));
+  }
+
+  private static <T> CompletableFuture<T> promotedMeanwhile(MirrorStatus target) {
+    return Link.refuse(
+        Kind.PRECONDITION_FAILED,
+        "target: "
+            + target.path()
+            + " was promoted without a switchover; run `oncefs mirror reverse` on the old source");
   }
 
   /**
@@ -258,9 +283,7 @@ public final class SiteSwitch implements AutoCloseable {
                     .thenCompose(
                         target -> {
                           if (target.phase().compareTo(Phase.PROMOTING) >= 0) {
-                            return Link.refuse(
-                                Kind.PRECONDITION_FAILED,
-                                target.path() + " was promoted meanwhile");
+                            return promotedMeanwhile(target);
                           } else if (!target.isComplete()
                               || !target.progress().position().equals(end.next())
                               || target.skippedEntries() > 0) {
@@ -324,26 +347,62 @@ public final class SiteSwitch implements AutoCloseable {
         .thenCompose(status -> status.isEmpty() ? Link.done() : complete(backward, status.get()));
   }
 
-  /** Makes the source writable again, unless the target may have been promoted. */
-  public CompletableFuture<Void> cancel() {
+  /**
+   * Makes the source writable again, unless the target may have been promoted.
+   *
+   * @param force whether to do so without asking the target, because that site is lost
+   */
+  public CompletableFuture<Void> cancel(boolean force) {
     return onLoop(
         () ->
             forward
-                .sourceStatus()
+                .askSource(
+                    new MasterRequest.Stat(forward.settings.source()), MasterReply.Status.class)
+                .thenCompose(exists -> forward.sourceStatus())
                 .thenCompose(
                     status -> {
                       if (status.isEmpty() || status.get().phase() == Phase.PROMOTED) {
                         return Link.done();
                       }
-                      return status.get().details().stage() != SwitchStage.DRAINING
-                          ? Link.refuse(
-                              Kind.PRECONDITION_FAILED,
-                              "the switchover can no longer be cancelled; repeat it to complete it,"
-                                  + " and then switch back")
-                          : backward
-                              .guarded(status.get().details().id(), List.of(new SwitchStep.Thaw()))
-                              .thenRun(() -> {});
+                      MirrorStatus.Details details = status.get().details();
+                      if (details.stage() != SwitchStage.DRAINING) {
+                        return Link.refuse(
+                            Kind.PRECONDITION_FAILED,
+                            details.stage() == SwitchStage.HANDED_OVER
+                                ? "the switchover can no longer be cancelled; repeat it to complete"
+                                    + " it, and then switch back"
+                                : "source: "
+                                    + status.get().path()
+                                    + " is a mirror, and is not in a switchover");
+                      }
+                      return (force
+                              ? Link.done()
+                              : mirror(details.sourceMirror())
+                                  .thenCompose(
+                                      target ->
+                                          target.phase().compareTo(Phase.PROMOTING) >= 0
+                                              ? promotedMeanwhile(target)
+                                              : Link.done()))
+                          .thenCompose(
+                              unpromoted ->
+                                  backward.guarded(details.id(), List.of(new SwitchStep.Thaw())))
+                          .thenRun(() -> {});
                     }));
+  }
+
+  /** Fails if the target's mirror has recorded another source. */
+  public CompletableFuture<Void> requireSource(MirrorStatus target) {
+    SourceCluster recorded = target.details().cluster();
+    return onLoop(
+        () ->
+            forward
+                .identifySource()
+                .thenCompose(
+                    source ->
+                        target.source().equals(forward.settings.source())
+                                && (recorded == null || recorded.id().equals(source.id()))
+                            ? Link.done()
+                            : OperationFailed.future(otherSource(target))));
   }
 
   /**
@@ -371,50 +430,49 @@ public final class SiteSwitch implements AutoCloseable {
                                             + " --from");
                                   }
                                   MirrorStatus promoted = source.get();
-                                  if (target.isPresent()
-                                      && target.get().details().sourceMirror()
-                                          == promoted.details().id()
-                                      && target.get().details().stage() != SwitchStage.DRAINING) {
-                                    return target.get().phase() == Phase.PROMOTED
-                                        ? Link.refuse(
-                                            Kind.PRECONDITION_FAILED,
-                                            "target: "
-                                                + forward.settings.target()
-                                                + " was promoted later than the source; reverse the"
-                                                + " other site instead")
-                                        : complete(forward, target.get());
-                                  }
-                                  return requireFormerSource(promoted)
-                                      .thenCompose(checked -> forward.identifySource())
+                                  return forward
+                                      .identifySource()
                                       .thenCompose(
                                           cluster ->
-                                              !cluster.recordsRevisions()
-                                                  ? Link.refuse(
-                                                      Kind.UPGRADE_REQUIRED,
-                                                      "source: a reversal needs feature level 9 on"
-                                                          + " both clusters")
-                                                  : forward
-                                                      .startSourceFeed()
-                                                      .thenCompose(
-                                                          start ->
-                                                              forward.guarded(
-                                                                  target
-                                                                      .map(
-                                                                          each ->
-                                                                              each.details().id())
-                                                                      .orElse(0L),
-                                                                  List.of(
-                                                                      new SwitchStep.Reverse(
-                                                                          new SwitchStep.Peer(
-                                                                              cluster,
-                                                                              forward.settings
-                                                                                  .source(),
-                                                                              promoted
-                                                                                  .details()
-                                                                                  .id()),
-                                                                          start))))
-                                                      .thenRun(() -> {}));
+                                              reverse(
+                                                  target.orElse(null),
+                                                  promoted,
+                                                  new SwitchStep.Peer(
+                                                      cluster,
+                                                      forward.settings.source(),
+                                                      promoted.details().id())));
                                 })));
+  }
+
+  private CompletableFuture<Void> reverse(
+      @Nullable MirrorStatus target, MirrorStatus promoted, SwitchStep.Peer peer) {
+    if (target != null
+        && peer.isSourceOf(target)
+        && target.details().stage() != SwitchStage.DRAINING) {
+      return target.phase() == Phase.PROMOTED
+          ? Link.refuse(
+              Kind.PRECONDITION_FAILED,
+              "target: "
+                  + forward.settings.target()
+                  + " was promoted later than the source; reverse the"
+                  + " other site instead")
+          : complete(forward, target);
+    }
+    return requireFormerSource(promoted)
+        .thenCompose(
+            checked ->
+                !peer.cluster().recordsRevisions()
+                    ? Link.refuse(
+                        Kind.UPGRADE_REQUIRED,
+                        "source: a reversal needs feature level 9 on" + " both clusters")
+                    : forward
+                        .startSourceFeed()
+                        .thenCompose(
+                            start ->
+                                forward.guarded(
+                                    target == null ? 0 : target.details().id(),
+                                    List.of(new SwitchStep.Reverse(peer, start))))
+                        .thenRun(() -> {}));
   }
 
   /**

@@ -26,7 +26,17 @@ public sealed interface SwitchStep extends MirrorStep {
    *
    * @param mirror its id
    */
-  record Peer(SourceCluster cluster, String path, long mirror) {}
+  record Peer(SourceCluster cluster, String path, long mirror) {
+    /**
+     * Returns whether a mirror was begun to follow this one. Ids are unique only within a cluster.
+     */
+    public boolean isSourceOf(MirrorStatus other) {
+      SourceCluster recorded = other.details().cluster();
+      return other.details().sourceMirror() == mirror
+          && recorded != null
+          && recorded.id().equals(cluster.id());
+    }
+  }
 
   /** Makes the tree read-only, and seals its tails. */
   record Freeze(Peer peer) implements SwitchStep {}

@@ -160,6 +160,7 @@ class SiteSwitchTest {
     assertEquals(
         "the bytes differ at offset 7",
         between(EAST, WEST, 10, "verify", "/same").json().get(0).get("detail").asText());
+    WEST.exits(2, "mirror", "verify", "--from", WEST.masters(), "/same", "/same");
     assertTrue(
         WEST.exits(2, "mirror", "run", "--from", EAST.masters(), "/same", "/same")
             .err()

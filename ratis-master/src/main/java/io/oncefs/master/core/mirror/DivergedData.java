@@ -62,21 +62,28 @@ final class DivergedData {
   }
 
   /**
+   * Returns the path for the diverged data of a mirror's directory. It gets a number if it is
+   * taken.
+   */
+  static String pathFor(FileRow root, Stamp now) {
+    String name = root.name().isEmpty() ? "root" : root.name();
+    int end =
+        name.offsetByCodePoints(
+            0, Math.min(NAME_CODE_POINTS_MAX, name.codePointCount(0, name.length())));
+    return "/"
+        + SiteLocalPaths.DIVERGED
+        + "/"
+        + name.substring(0, end)
+        + "-"
+        + TIME.format(Instant.ofEpochMilli(now.wallMillis()));
+  }
+
+  /**
    * Makes a new directory, which only administrators can read. It gets the storage policy of the
    * mirror's directory, so that no chunk leaves its tier.
    */
   FileId makeDirectory(FileRow root) throws StepRefused {
-    String name = root.name().isEmpty() ? "root" : root.name();
-    String wanted =
-        "/"
-            + SiteLocalPaths.DIVERGED
-            + "/"
-            + name.substring(
-                0,
-                name.offsetByCodePoints(
-                    0, Math.min(NAME_CODE_POINTS_MAX, name.codePointCount(0, name.length()))))
-            + "-"
-            + TIME.format(Instant.ofEpochMilli(now.wallMillis()));
+    String wanted = pathFor(root, now);
     String path = wanted;
     for (int number = 2; tree.find(path) != null; number++) {
       path = wanted + "." + number;

@@ -3,6 +3,7 @@ package io.oncefs.master.core.mirror;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorTables;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.row.FileRow;
@@ -55,6 +56,12 @@ final class FormerSource {
   boolean hasPartOf(TransactionStatus transaction) {
     return directories.contains(FileRow.ROOT)
         || transaction.parts().stream().anyMatch(each -> contains(each.target()));
+  }
+
+  /** Returns whether a name's last commit is of the tree, or has appended nothing anywhere. */
+  boolean mayOwn(TransactionStatus last) {
+    FileId mirror = rows.rows(MirrorTables.NAMES).get(last.name());
+    return last.parts().isEmpty() ? mirror == null || contains(mirror) : hasPartOf(last);
   }
 
   private boolean contains(FileId entry) {

@@ -154,7 +154,7 @@ public final class Mirrors {
       }
       store(change, row.with(progress).with(health.with("")));
     } else if (step instanceof MirrorStep.SetNames set) {
-      checkNames(row, set.names());
+      checkNames(change, row, set.names());
       transactions.setLastCommits(
           set.names(), new MirrorIndex.Enclosing(directory(change).id(), row), now);
     } else if (step instanceof MirrorStep.ForgetNames forget) {
@@ -188,11 +188,22 @@ public final class Mirrors {
         : row;
   }
 
-  private void checkNames(MirrorRow row, List<NamedCommit> names) throws StepRefused {
+  /**
+   * A mirror that has changed its direction may lower the names of its own old tree, and no others.
+   */
+  private void checkNames(MirrorChange change, MirrorRow row, List<NamedCommit> names)
+      throws StepRefused {
+    FileId root = directory(change).id();
+    FormerSource oldTree =
+        new FormerSource(
+            namespace.tables()::table,
+            root,
+            Objects.requireNonNullElse(row.pairing().diverged(), root));
     Result.Refused refusal =
-        row.lease().failback() || row.pairing().sourceMirror() != 0
+        row.lease().failback()
             ? null
-            : transactions.refusalToLower(names, row.id());
+            : transactions.refusalToLower(
+                names, row.id(), last -> row.pairing().sourceMirror() != 0 && oldTree.mayOwn(last));
     if (refusal != null) {
       throw new StepRefused(refusal);
     }
@@ -294,7 +305,7 @@ public final class Mirrors {
   }
 
   private Result begin(MirrorChange change, MirrorStep.Begin step, Stamp now) throws StepRefused {
-    checkNames(ofSession(change), step.names());
+    checkNames(change, ofSession(change), step.names());
     MirrorRow row = abortPending(change, ofSession(change), now);
     Result result =
         transactions.apply(

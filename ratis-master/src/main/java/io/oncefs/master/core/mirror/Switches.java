@@ -125,7 +125,7 @@ final class Switches {
     MirrorRow row = current();
     if (row == null
         || row.stage() != SwitchStage.DRAINING
-        || row.pairing().sourceMirror() != peer.mirror()) {
+        || !peer.isSourceOf(index.status(change.path(), row))) {
       for (TransactionStatus each : transactions.prepared()) {
         if (each.parts().stream().anyMatch(part -> isInTree(part.target()))) {
           throw new StepRefused(
@@ -228,7 +228,18 @@ final class Switches {
     MirrorRow row = current();
     if (row == null
         || !row.stage().isReversing()
-        || row.pairing().sourceMirror() != step.peer().mirror()) {
+        || !step.peer().isSourceOf(index.status(change.path(), row))) {
+      // Once the tree is read-only, nobody could shorten its paths.
+      Result.Refused tooDeep =
+          namespace
+              .pathLimits()
+              .refusal(
+                  root(),
+                  new FilePath(change.path()),
+                  new FilePath(DivergedData.pathFor(root(), now) + ".99"));
+      if (tooDeep != null) {
+        throw new StepRefused(tooDeep);
+      }
       begin(step.peer(), SwitchStage.MOVING_ASIDE, new MirrorStep.Progress(step.start(), true));
       row = Objects.requireNonNull(current());
     }

@@ -277,7 +277,7 @@ public final class NamespaceOperations {
     Refused above =
         removes ? mirrors.refusalToRemove(context.walk(operation.paths(change).get(0))) : null;
     List<String> changed =
-        change instanceof DeleteSnapshot
+        change instanceof DeleteSnapshot && context.counters().supports(FeatureLevel.V9)
             ? operation.paths(change)
             : operation.modifiedPaths(change);
     return above != null

@@ -69,9 +69,12 @@ public final class TransactionOwners {
     return claim == null ? "" : claim.owner();
   }
 
-  /** Gives a name the owner that it has on the source of a mirror. */
-  static void claim(TableSource tables, NamedCommit commit) {
-    if (!commit.owner().isEmpty()) {
+  /**
+   * Gives a name the owner that it has on the source of a mirror, unless another user has committed
+   * with it here.
+   */
+  static void claim(TableSource tables, NamedCommit commit, boolean isNew) {
+    if (!commit.owner().isEmpty() && (isNew || tables.table(NAMES).get(commit.name()) == null)) {
       tables.table(NAMES).put(commit.name(), new Permission(commit.owner(), "", PRIVATE));
     }
   }

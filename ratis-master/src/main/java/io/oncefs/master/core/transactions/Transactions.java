@@ -534,7 +534,7 @@ public final class Transactions {
           tables.replaceAborted(
               last == null || last.id() < mirror.row().id() ? 0 : last.status().sequence(), each);
           recorded.add(each);
-          TransactionOwners.claim(namespace.tables(), each);
+          TransactionOwners.claim(namespace.tables(), each, last == null);
         }
         long id = counters.getAndIncrement(Counter.NEXT_FILE);
         TransactionStatus status =
@@ -581,10 +581,14 @@ public final class Transactions {
    * Returns the refusal if a mirror would lower a sequence that was committed before it began;
    * otherwise null.
    */
-  public @Nullable Refused refusalToLower(List<NamedCommit> commits, long mirror) {
+  public @Nullable Refused refusalToLower(
+      List<NamedCommit> commits, long mirror, Predicate<TransactionStatus> mayLower) {
     for (NamedCommit each : commits) {
       TransactionRow last = index.lastCommit(each.name());
-      if (last != null && last.id() < mirror && last.status().sequence() > each.sequence()) {
+      if (last != null
+          && last.id() < mirror
+          && last.status().sequence() > each.sequence()
+          && !mayLower.test(last.status())) {
         return new Refused(
             Code.INVALID,
             "the transaction name "

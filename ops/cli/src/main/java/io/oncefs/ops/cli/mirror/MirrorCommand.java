@@ -114,6 +114,10 @@ public final class MirrorCommand {
               names = "--cancel",
               description = "Make the source writable again after an interrupted switchover.")
           boolean cancel,
+      @Option(
+              names = "--force",
+              description = "With --cancel, do not ask the target, because that site is lost.")
+          boolean force,
       @Parameters(
               index = "0",
               paramLabel = "SOURCE",
@@ -130,7 +134,7 @@ public final class MirrorCommand {
         OnceFs sourceFs = from.connect(cluster.clientSettings())) {
       MirrorPair pair = targetFs.mirrorPair(sourceFs, ClusterPath.normalize(source), target);
       if (cancel) {
-        pair.cancelSwitchover();
+        pair.cancelSwitchover(force);
         options.say("the source is writable");
       } else {
         pair.switchover(timeout, options::say);
@@ -172,11 +176,11 @@ public final class MirrorCommand {
           String target)
       throws CommandFailure, OnceFsException {
     try (OnceFs targetFs = cluster.connect();
-        OnceFs sourceFs = from.connect(cluster.startDaemon())) {
+        OnceFs sourceFs = from.connect(cluster.clientSettings())) {
       MirrorPair.Reversal reversal =
           targetFs
               .mirrorPair(sourceFs, ClusterPath.normalize(source), target)
-              .reverse(bytesPerSecond);
+              .reverse(bytesPerSecond, problem -> options.say("retrying: " + problem));
       options.confirm(
           "reversed, after copying "
               + reversal.copiedBytes()
@@ -319,14 +323,14 @@ public final class MirrorCommand {
       Retention copied = fs.retentions().get(path);
       fs.promoteMirror(path, force);
       for (MirrorInfo each : fs.mirrors()) {
-        if (each.path().equals(path)
-            && !force
-            && each.skippedBytes() + each.skippedEntries() == 0) {
+        if (each.path().equals(path)) {
           options.say(
-              "promoted; it has everything that "
-                  + each.source()
-                  + " had at "
-                  + each.currentAsOf());
+              before.complete() && each.skippedBytes() + each.skippedEntries() == 0
+                  ? "promoted; it has everything that "
+                      + each.source()
+                      + " had at "
+                      + each.currentAsOf()
+                  : "promoted; the copy lacks some of what " + each.source() + " had");
         }
       }
       String aside = mirrorAt(fs, path).diverged();

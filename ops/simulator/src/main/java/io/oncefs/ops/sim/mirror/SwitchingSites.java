@@ -160,7 +160,7 @@ final class SwitchingSites {
                             id, site.root(), 0, List.of(new MirrorStep.Promote(false))),
                     MasterReply.Status.class);
       } else if (follows && other.stage() == SwitchStage.DRAINING && random.nextBoolean()) {
-        run(to, SiteSwitch::cancel, more);
+        run(to, command -> command.cancel(false), more);
       } else if (follows && (other.stage().isSource() || more)) {
         run(to, this::switchover, more);
       } else if (other.isIn(Phase.PROMOTED)

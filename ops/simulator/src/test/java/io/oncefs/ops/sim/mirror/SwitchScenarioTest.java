@@ -16,6 +16,7 @@ import io.oncefs.common.Slice;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -30,6 +31,7 @@ import io.oncefs.protocol.file.FileProperties.Quota;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStatus.Activity;
 import io.oncefs.protocol.mirror.MirrorStep;
+import io.oncefs.protocol.mirror.SwitchStage;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.runtime.sim.SimHost;
@@ -37,6 +39,7 @@ import io.oncefs.runtime.sim.SimScheduler;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -323,5 +326,74 @@ class SwitchScenarioTest {
     assertEquals(
         new SiteTree(north.cluster, "/logs").describe(),
         new SiteTree(south.cluster, "/logs").describe());
+  }
+
+  @Test
+  void aPromotionDuringTheDrainLeavesTheSourceReadOnlyUntilItIsReversed() {
+    append(east, "/logs/a", "one");
+    west.follow(east, "/logs", false).close();
+    append(east, "/logs/a", "two");
+    CompletableFuture<Void> switchover =
+        command(east, west, LOGS).switchover(30 * SECOND, line -> {});
+    west.pause(2);
+    west.await(west.promote("/logs"));
+
+    assertEquals(Kind.PRECONDITION_FAILED, west.failureOf(switchover));
+    assertEquals(Kind.PRECONDITION_FAILED, west.failureOf(command(east, west, LOGS).cancel(false)));
+    assertEquals(Kind.READ_ONLY, east.failureOf(Script.create(east.session(), "/logs/b")));
+    east.await(command(west, east, LOGS).reverse());
+    east.follow(west, "/logs", false);
+    assertEquals(Map.of("/a", "two"), files(east, east.status("/logs").details().diverged()));
+  }
+
+  @Test
+  void aSwitchedMirrorDoesNotLowerANameThatWritesElsewhere() {
+    east.create("/logs/a");
+    west.follow(east, "/logs", false);
+    east.commit("billing", 5, 1, east.create("/other"));
+    west.await(command(east, west, LOGS).switchover(30 * SECOND, line -> {}));
+    east.follow(west, "/logs", false);
+    west.commit("billing", 2, 1, west.await(west.stat("/logs/a")).file());
+    east.pause(5);
+
+    assertEquals(5, east.lastSequence("billing"));
+    assertEquals(Activity.FAILING, east.status("/logs").activity());
+  }
+
+  @Test
+  void aTreeThatIsTooDeepToSetAsideStaysWritable() {
+    east.create("/logs/a");
+    west.follow(east, "/logs", false);
+    west.await(west.promote("/logs"));
+    east.change(
+        id ->
+            new MasterRequest.MakeDirectory(
+                id, "/logs" + "/d".repeat(Limits.PATH_DEPTH_MAX - 1), true));
+
+    east.failureOf(command(west, east, LOGS).reverse());
+    east.await(
+        east.session()
+            .change(
+                id -> new MasterRequest.Delete(id, "/logs/d", true), MasterReply.Deleted.class));
+    east.await(command(west, east, LOGS).reverse());
+    assertEquals(SwitchStage.REUSING, east.status("/logs").details().stage());
+  }
+
+  @Test
+  void aProcessEndsAtThePromotionAlthoughItsSourceIsDown() {
+    east.create("/logs/a");
+    west.follow(east, "/logs", false).close();
+    west.await(west.promote("/logs"));
+    east.cluster.masters.forEach(SimNode::kill);
+    west.await(
+        new MirrorProcess(
+                LOGS,
+                new SimHost(scheduler, Site.FAIL),
+                east.session(),
+                west.session(),
+                line -> {},
+                west.warnings::add)
+            .start());
+    assertEquals(List.of(), west.warnings);
   }
 }

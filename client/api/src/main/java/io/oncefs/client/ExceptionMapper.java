@@ -55,6 +55,7 @@ final class ExceptionMapper {
       case TRIMMED -> new Trimmed(message, detail);
       case RECORD_TRIMMED -> new RecordTrimmed(message, detail);
       case CURSOR_EXPIRED -> new CursorExpired(message);
+      case MALFORMED_RECORD -> new MalformedRecord(message, detail);
       case CLOSED -> new ClientClosed(message);
     };
   }

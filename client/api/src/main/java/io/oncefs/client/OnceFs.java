@@ -88,6 +88,7 @@ public final class OnceFs implements AutoCloseable {
   private final FeedClient feeds;
   private final MirrorClient mirrors;
   private final Transactions transactions;
+  private final Consumers consumers;
   private final List<AutoCloseable> resources;
 
   /**
@@ -125,6 +126,9 @@ public final class OnceFs implements AutoCloseable {
     this.feeds = new FeedClient(session, host.clock());
     this.mirrors = new MirrorClient(host, session);
     this.transactions = new Transactions(session, namespace, appenders);
+    this.consumers =
+        new Consumers(
+            session, namespace, listing, host.clock(), config.appender().writerSettings());
     this.resources = resources;
   }
 
@@ -238,6 +242,43 @@ public final class OnceFs implements AutoCloseable {
   /** Returns a handle for transactions with other timeouts, and for those of other processes. */
   public Transactions transactions() {
     return transactions;
+  }
+
+  /** Opens a named consumer of lines. See {@link #consumer(String, String, ConsumerOptions)}. */
+  public RecordConsumer consumer(String name, String path) throws OnceFsException {
+    return consumer(name, path, ConsumerOptions.DEFAULT);
+  }
+
+  /**
+   * Opens a named consumer of a file, or of all files below a directory. It ignores files and
+   * directories whose names begin with {@code .} or {@code _}, or end with {@code ._COPYING_}. A new
+   * consumer stores its starting position at once, in a {@linkplain
+   * ConsumerOptions#cursorDirectory cursor file}.
+   *
+   * @param name 1 to 100 ASCII letters, digits, dots, underscores and hyphens, beginning with a
+   *     letter or a digit. It is the name of the cursor file.
+   * @throws InvalidArgument if the name is invalid, or its cursor is for another path or format
+   * @throws LimitExceeded if the input has more than 100,000 files
+   * @throws NotFound if the path does not exist
+   * @throws UpgradeRequired below feature level 9
+   */
+  public RecordConsumer consumer(String name, String path, ConsumerOptions options)
+      throws OnceFsException {
+    return consumers.open(name, path, options);
+  }
+
+  /** Returns a handle for listing consumers and moving their positions. */
+  public Consumers consumers() {
+    return consumers;
+  }
+
+  /**
+   * Returns the records of a file or directory tree, for a program that stores its own positions.
+   *
+   * @throws UpgradeRequired below feature level 9
+   */
+  public RecordInput records(String path, ConsumerOptions options) throws OnceFsException {
+    return consumers.input(path, options);
   }
 
   /**

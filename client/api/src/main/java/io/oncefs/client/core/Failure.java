@@ -83,6 +83,8 @@ public record Failure(
     UPGRADE_REQUIRED,
     /** A change feed cannot be continued from the cursor. */
     CURSOR_EXPIRED,
+    /** The bytes of a file are not a record of its format. The detail is their offset. */
+    MALFORMED_RECORD,
     /** This client or appender was closed. */
     CLOSED
   }

@@ -45,6 +45,9 @@ public final class FileReadSession {
   /** The revisions that the last reported length refers to. Only the loop changes them. */
   private volatile Revisions revisions = Revisions.NONE;
 
+  /** Whether the last reported length is final. Only the loop changes it. */
+  private volatile boolean finished;
+
   public FileReadSession(ReadContext source) {
     this(source, ChunkLocationCache.ANY_TRUNCATIONS);
   }
@@ -101,6 +104,11 @@ public final class FileReadSession {
     return revisions;
   }
 
+  /** Returns whether the file can never grow beyond the last {@link #length}. */
+  public boolean isFinished() {
+    return finished;
+  }
+
   /** Returns how many leading bytes the truncations after the first {@code count} have left. */
   public long unchangedSince(long count) {
     return source.chunks().truncations().unchangedSince(count);
@@ -154,6 +162,7 @@ public final class FileReadSession {
               }
               truncations = known.count();
               revisions = measured.layout().revisions();
+              finished = measured.layout().finished();
               return confirmLength(measured.length(), before);
             });
   }

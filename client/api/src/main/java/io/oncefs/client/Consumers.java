@@ -1,0 +1,184 @@
+package io.oncefs.client;
+
+import io.oncefs.client.consume.ConsumerLag;
+import io.oncefs.client.consume.ConsumerSession;
+import io.oncefs.client.consume.ConsumerSession.Reset;
+import io.oncefs.client.consume.CursorPaths;
+import io.oncefs.client.consume.InputContext;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.runtime.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lists named consumers and moves their positions. It is thread-safe.
+ *
+ * <p>A consumer is its cursor file, so deleting that file removes it. A reset is a commit: running
+ * processes of the consumer discard what they have not committed, and continue at the new position.
+ */
+public final class Consumers {
+  private static final Logger LOG = LoggerFactory.getLogger(Consumers.class);
+
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+
+  private final ClusterSession session;
+  private final NamespaceClient namespace;
+  private final DirectoryLister listing;
+  private final Clock clock;
+  private final WriterSettings writerSettings;
+
+  Consumers(
+      ClusterSession session,
+      NamespaceClient namespace,
+      DirectoryLister listing,
+      Clock clock,
+      WriterSettings writerSettings) {
+    this.session = session;
+    this.namespace = namespace;
+    this.listing = listing;
+    this.clock = clock;
+    this.writerSettings = writerSettings;
+  }
+
+  RecordConsumer open(String name, String path, ConsumerOptions options) throws OnceFsException {
+    String cursor = cursorOf(name, path, options);
+    // A missing input must not leave a cursor behind.
+    namespace.status(path);
+    return new RecordConsumer(
+        ExceptionMapper.await(
+            ConsumerSession.open(
+                context(options), path, cursor, writerSettings, ConsumerSession.CHANGE_BYTES_MIN)));
+  }
+
+  RecordInput input(String path, ConsumerOptions options) throws OnceFsException {
+    return new RecordInput(context(options), TextChecks.path(path));
+  }
+
+  private InputContext context(ConsumerOptions options) throws OnceFsException {
+    return ExceptionMapper.await(
+        InputContext.open(session, clock, options.settings(), loss -> LOG.warn("{}", loss)));
+  }
+
+  /**
+   * Returns the path of the cursor file that {@link OnceFs#consumer(String, String,
+   * ConsumerOptions)} uses for these arguments.
+   *
+   * @throws InvalidArgument if the name is invalid
+   * @throws NotFound if the input does not exist, and the options name no cursor directory
+   */
+  public String cursorOf(String name, String path, ConsumerOptions options) throws OnceFsException {
+    if (!NAME.matcher(name).matches()) {
+      throw new InvalidArgument(
+          "a consumer's name has 1 to 100 of the characters A-Z, a-z, 0-9, '.', '_' and '-', and"
+              + " begins with a letter or a digit");
+    }
+    return CursorPaths.child(cursorDirectory(path, options), name);
+  }
+
+  private String cursorDirectory(String path, ConsumerOptions options) throws OnceFsException {
+    return options.chosenCursorDirectory().isEmpty()
+        ? CursorPaths.defaultDirectory(path, namespace.status(path).directory())
+        : TextChecks.path(options.chosenCursorDirectory());
+  }
+
+  /**
+   * Lists the consumers of the whole cluster, sorted by cursor. After a failover, a consumer is
+   * included once it has been polled on this cluster.
+   *
+   * @throws PermissionDenied if the caller is not an administrator
+   */
+  public List<ConsumerInfo> list() throws OnceFsException {
+    return measure(ExceptionMapper.await(ConsumerLag.findCursors(session)));
+  }
+
+  /**
+   * Lists the consumers whose cursors are in the options' directory, or else in the default
+   * directory of an input. They are sorted by name.
+   *
+   * @throws NotFound if the input does not exist, and the options name no cursor directory
+   */
+  public List<ConsumerInfo> list(String path, ConsumerOptions options) throws OnceFsException {
+    String directory = cursorDirectory(path, options);
+    List<String> cursors = new ArrayList<>();
+    try {
+      listing.forEach(
+          directory,
+          each -> {
+            if (!each.directory() && NAME.matcher(each.name()).matches()) {
+              cursors.add(each.path());
+            }
+          });
+    } catch (NotFound none) {
+      return List.of();
+    }
+    return measure(cursors);
+  }
+
+  private List<ConsumerInfo> measure(List<String> cursors) throws OnceFsException {
+    if (cursors.isEmpty()) {
+      return List.of();
+    }
+    return ExceptionMapper.await(ConsumerLag.of(context(ConsumerOptions.DEFAULT), cursors)).stream()
+        .map(
+            each ->
+                new ConsumerInfo(
+                    each.name(),
+                    each.input(),
+                    each.cursor(),
+                    each.files(),
+                    each.lagBytes(),
+                    each.retentionUsed(),
+                    Instant.ofEpochMilli(each.committedMillis()),
+                    each.problem()))
+        .toList();
+  }
+
+  /**
+   * Moves a consumer to the first readable offset of every file.
+   *
+   * @param cursor see {@link #cursorOf}
+   * @throws NotFound if the consumer does not exist
+   */
+  public void resetToStart(String cursor) throws OnceFsException {
+    reset(cursor, new Reset.ToEdge(false));
+  }
+
+  /** Moves a consumer past the existing records of every file. See {@link #resetToStart}. */
+  public void resetToEnd(String cursor) throws OnceFsException {
+    reset(cursor, new Reset.ToEdge(true));
+  }
+
+  /**
+   * Moves a consumer in one file. It is not checked that a record begins at the offset.
+   *
+   * @throws InvalidArgument if the offset is neither readable nor the end of the file
+   * @throws NotFound if the consumer does not exist, or does not read the file
+   */
+  public void resetToOffset(String cursor, String file, long offset) throws OnceFsException {
+    reset(cursor, new Reset.ToOffset(file, offset));
+  }
+
+  /**
+   * Moves only the positions that are lost, as {@link ConsumerOptions#skipLost} would.
+   *
+   * @return a description of each loss
+   * @throws NotFound if the consumer does not exist
+   */
+  public List<String> skipLost(String cursor) throws OnceFsException {
+    return reset(cursor, new Reset.PastLosses());
+  }
+
+  private List<String> reset(String cursor, Reset reset) throws OnceFsException {
+    List<String> losses = Collections.synchronizedList(new ArrayList<>());
+    InputContext context = ExceptionMapper.await(ConsumerLag.context(session, clock, losses::add));
+    ExceptionMapper.await(
+        ConsumerSession.reset(context, TextChecks.path(cursor), writerSettings, reset));
+    return losses.stream().distinct().sorted().toList();
+  }
+}

@@ -1,0 +1,92 @@
+package io.oncefs.client;
+
+import io.oncefs.client.consume.InputSet;
+import io.oncefs.client.consume.Position;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Reads records like a {@link RecordConsumer}, but leaves it to the caller to store the positions.
+ * The sources for Spark and Flink keep them in their checkpoints. {@link RecordInput} creates
+ * readers. A reader holds no resources, and is not thread-safe. After {@link Interrupted}, create
+ * another one.
+ */
+public final class RecordReader {
+  private final InputSet inputs;
+  private final boolean assigned;
+  private final SerialCalls calls = new SerialCalls();
+
+  RecordReader(InputSet inputs, boolean assigned) {
+    this.inputs = inputs;
+    this.assigned = assigned;
+  }
+
+  /**
+   * Returns the next records, and fails like {@link RecordConsumer#poll}. It also returns early if
+   * an assigned file has {@linkplain #takeEnded ended}.
+   */
+  public List<InputRecord> poll(Duration timeout) throws OnceFsException {
+    long nanos = SerialCalls.nanos(timeout);
+    return InputRecord.of(calls.await(() -> inputs.poll(nanos)));
+  }
+
+  /**
+   * Moves past the next records without waiting for any, in order to divide the input among other
+   * readers. It passes at least one record if it finds one. Without a limit on their number, most
+   * lines are not read at all.
+   *
+   * @param maxBytes at least 1; {@link Long#MAX_VALUE} for no limit
+   * @param maxRecords at least 1; {@link Long#MAX_VALUE} for no limit
+   * @return the number of bytes that were passed
+   */
+  public long skip(long maxBytes, long maxRecords) throws OnceFsException {
+    if (maxBytes < 1 || maxRecords < 1) {
+      throw new InvalidArgument("the limits of a skip must be at least 1");
+    }
+    return calls.await(() -> inputs.skip(maxBytes, maxRecords));
+  }
+
+  /**
+   * Limits all further reading to the files and bytes that exist now.
+   *
+   * @throws IllegalStateException if the reader's files are assigned
+   */
+  public void stopAtEnd() throws OnceFsException {
+    if (assigned) {
+      throw new IllegalStateException("an assigned file gets its end when it is assigned");
+    }
+    calls.await(inputs::stopAtEnd);
+  }
+
+  /** Returns the length of a file when this reader last looked it up, or -1 if it has not. */
+  public long knownLength(InputPosition file) {
+    return inputs.lengthOf(file.position());
+  }
+
+  /** Returns the position of each file, after the records that were returned or skipped. */
+  public List<InputPosition> positions() {
+    return wrap(inputs.positions());
+  }
+
+  /**
+   * Adds a file, wherever it has been moved on this cluster. It ends when the records up to the
+   * offset are read, or when it is finished or deleted and read to its end.
+   *
+   * @param endOffset records that end after it are not read; {@link Long#MAX_VALUE} for no limit
+   * @throws IllegalStateException if the reader finds its files itself, or reads this one already
+   */
+  public void assign(InputPosition from, long endOffset) {
+    if (!assigned || !inputs.assign(from.position(), endOffset)) {
+      throw new IllegalStateException("this reader cannot be assigned " + from);
+    }
+  }
+
+  /** Returns the last positions of the assigned files that have ended since the last call. */
+  public List<InputPosition> takeEnded() {
+    return wrap(inputs.takeEnded());
+  }
+
+  static List<InputPosition> wrap(List<Position> positions) {
+    return positions.stream().map(InputPosition::new).toList();
+  }
+}

@@ -1,0 +1,177 @@
+package io.oncefs.client.consume;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.TransactionChange.NewPart;
+import io.oncefs.protocol.TransactionChange.SmallPart;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.State;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Runs one named transaction whose bytes are all in memory, from its begin to its decision. */
+final class AtomicAppend {
+  private static final long TIMEOUT_MILLIS = 600_000;
+  private static final int STAGED_RECORD_BYTES = 1 << 20;
+
+  /** After these refusals of a small commit, staging finds out what has happened. */
+  private static final Set<Failure.Kind> NOT_SMALL =
+      Set.of(
+          Failure.Kind.PRECONDITION_FAILED, Failure.Kind.PERMISSION_DENIED, Failure.Kind.NOT_FOUND);
+
+  /** The bytes for one file. They are not empty. */
+  record Part(FileId target, Slice bytes) {}
+
+  private final ClusterSession session;
+  private final WriterSettings writerSettings;
+
+  AtomicAppend(ClusterSession session, WriterSettings writerSettings) {
+    this.session = session;
+    this.writerSettings = writerSettings;
+  }
+
+  /** Looks a path up, and creates a file with its parents there if nothing exists. */
+  static CompletableFuture<FileStatus> getOrCreate(
+      ClusterSession session, String path, FileOptions options) {
+    return Steps.recover(
+            session.ask(new MasterRequest.Stat(path), MasterReply.Status.class),
+            Set.of(Failure.Kind.NOT_FOUND),
+            () ->
+                session.change(
+                    id -> new MasterRequest.CreateFile(id, path, options, true, false),
+                    MasterReply.Status.class))
+        .thenApply(MasterReply.Status::status);
+  }
+
+  /**
+   * Commits the parts under a name and a sequence. After {@code OUTCOME_UNKNOWN} they may have been
+   * appended, and after any other failure they were not.
+   *
+   * @param parts may still be looking up their files while the transaction begins
+   * @return the committed transaction, or nothing if the sequence was committed before or another
+   *     transaction has taken over the name
+   */
+  CompletableFuture<Optional<TransactionStatus>> commit(
+      String name, long sequence, CompletableFuture<List<Part>> parts) {
+    CompletableFuture<Optional<Long>> begun =
+        step(id -> new TransactionChange.BeginTransaction(id, name, sequence, TIMEOUT_MILLIS))
+            .thenApply(
+                reply -> reply.changed() ? Optional.of(reply.status().id()) : Optional.empty());
+    return Steps.recover(
+            begun, Set.of(Failure.Kind.PRECONDITION_FAILED), () -> completedFuture(Optional.empty()))
+        .exceptionallyCompose(AtomicAppend::nothingAppended)
+        .thenCompose(
+            transaction ->
+                transaction.isEmpty()
+                    ? completedFuture(Optional.empty())
+                    : parts
+                        .thenCompose(resolved -> decide(transaction.get(), resolved))
+                        .exceptionallyCompose(thrown -> abort(transaction.get(), thrown))
+                        .thenApply(
+                            decided ->
+                                Optional.of(decided.status())
+                                    .filter(status -> status.state() == State.COMMITTED)));
+  }
+
+  private CompletableFuture<MasterReply.Transaction> decide(long transaction, List<Part> parts) {
+    if (parts.stream().anyMatch(each -> each.bytes().length() > Limits.ROUND_BYTES_PER_FILE_MAX)
+        || parts.stream().mapToLong(each -> each.bytes().length()).sum()
+            > Limits.SMALL_TRANSACTION_BYTES_MAX) {
+      return stageAndCommit(transaction, parts);
+    }
+    List<SmallPart> small =
+        parts.stream()
+            .map(each -> new SmallPart(each.target(), each.bytes(), each.bytes().crc32c()))
+            .toList();
+    return Steps.recover(
+        step(id -> new TransactionChange.CommitSmallTransaction(id, transaction, small)),
+        NOT_SMALL,
+        () -> stageAndCommit(transaction, parts));
+  }
+
+  private CompletableFuture<MasterReply.Transaction> stageAndCommit(
+      long transaction, List<Part> parts) {
+    // Each part gets one chunk, with room to spare so that it does not fill up.
+    List<NewPart> added =
+        parts.stream()
+            .map(each -> new NewPart(each.target(), Limits.CHUNK_BYTES_MIN + each.bytes().length()))
+            .toList();
+    List<Long> lengths = parts.stream().map(each -> (long) each.bytes().length()).toList();
+    return step(id -> new TransactionChange.AddTransactionParts(id, transaction, added))
+        .thenCompose(
+            reply ->
+                reply.status().state().isDecided()
+                    ? completedFuture(reply)
+                    : Steps.forEach(
+                            IntStream.range(0, parts.size()).boxed().toList(),
+                            i -> stage(reply.status().parts().get(i).staged(), parts.get(i).bytes()))
+                        .thenCompose(
+                            staged ->
+                                step(
+                                    id ->
+                                        new TransactionChange.CommitTransaction(
+                                            id, transaction, lengths))));
+  }
+
+  private CompletableFuture<Boolean> stage(FileId staged, Slice bytes) {
+    List<Slice> records =
+        IntStream.iterate(0, at -> at < bytes.length(), at -> at + STAGED_RECORD_BYTES)
+            .mapToObj(at -> bytes.slice(at, Math.min(STAGED_RECORD_BYTES, bytes.length() - at)))
+            .toList();
+    return session
+        .appender(staged, writerSettings)
+        .thenCompose(
+            appender ->
+                Steps.forEach(records, appender::append)
+                    .whenComplete((done, thrown) -> session.close(appender)));
+  }
+
+  /** Decides a transaction after a failed step. The first decision is final, and may be a commit. */
+  private CompletableFuture<MasterReply.Transaction> abort(long transaction, Throwable cause) {
+    Failure failure = OperationFailed.failureOf(cause);
+    return step(id -> new TransactionChange.AbortTransaction(id, transaction))
+        .exceptionallyCompose(
+            thrown ->
+                Steps.fail(
+                    Failure.Kind.OUTCOME_UNKNOWN,
+                    "the commit may or may not have happened; the next poll continues at the right"
+                        + " position in either case: "
+                        + failure.message()))
+        .thenCompose(
+            reply ->
+                reply.status().state() == State.COMMITTED || reply.status().state() == State.FENCED
+                    ? completedFuture(reply)
+                    : nothingAppended(cause));
+  }
+
+  private static <T> CompletableFuture<T> nothingAppended(Throwable thrown) {
+    Failure failure = OperationFailed.failureOf(thrown);
+    return failure.kind() == Failure.Kind.DEADLINE_EXCEEDED
+            || failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
+            || failure.kind() == Failure.Kind.APPENDER_STOPPED
+        ? Steps.fail(Failure.Kind.UNAVAILABLE, "nothing was committed: " + failure.message())
+        : OperationFailed.future(failure);
+  }
+
+  private CompletableFuture<MasterReply.Transaction> step(
+      Function<RequestId, MasterRequest.Change> step) {
+    return session.change(step, MasterReply.Transaction.class);
+  }
+}

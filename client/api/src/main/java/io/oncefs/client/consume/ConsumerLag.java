@@ -1,0 +1,188 @@
+package io.oncefs.client.consume;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.feed.NamedCommit;
+import io.oncefs.protocol.file.FileProperties;
+import io.oncefs.runtime.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.DoubleAccumulator;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * How far a consumer is behind its input. It is computed from the cursor, so the consumer need not
+ * run.
+ *
+ * @param input empty if the cursor cannot be read
+ * @param lagBytes the readable bytes after the committed positions; -1 if they are not known
+ * @param retentionUsed from 0 to 1, the largest share of a retention's size or age that the unread
+ *     bytes of a file may have reached. Their age is an upper bound.
+ * @param problem why the consumer cannot continue, or why its lag is not known; otherwise empty
+ */
+public record ConsumerLag(
+    String cursor,
+    String input,
+    int files,
+    long lagBytes,
+    double retentionUsed,
+    long committedMillis,
+    String problem) {
+
+  private static final Pattern TRANSACTION_NAME =
+      Pattern.compile("(@[^/]+/)?" + CursorFile.NAME_MARK + "[^/]+/-?\\d+-\\d+");
+
+  /** Returns the consumer's name. */
+  public String name() {
+    return CursorPaths.nameOf(cursor);
+  }
+
+  /** Opens the context for {@link #of} and {@link ConsumerSession#reset}. */
+  public static CompletableFuture<InputContext> context(
+      ClusterSession session, Clock clock, Consumer<String> onSkip) {
+    return InputContext.open(session, clock, ReadSettings.forLookups(Framing.LINES, false), onSkip);
+  }
+
+  /**
+   * Finds the cursor files of all consumers, which only administrators may do. The last commit of a
+   * consumer's transaction name has its cursor file as the first part.
+   */
+  public static CompletableFuture<List<String>> findCursors(ClusterSession session) {
+    List<String> names = new ArrayList<>();
+    String[] next = {""};
+    Queue<String> cursors = new ConcurrentLinkedQueue<>();
+    return Steps.repeat(
+            () ->
+                session
+                    .ask(new MasterRequest.ListCommits("/", next[0]), MasterReply.Commits.class)
+                    .thenApply(
+                        page -> {
+                          page.commits().stream()
+                              .map(NamedCommit::name)
+                              .filter(TRANSACTION_NAME.asMatchPredicate())
+                              .forEach(names::add);
+                          next[0] = page.next();
+                          return !page.next().isEmpty();
+                        }))
+        .thenCompose(
+            listed ->
+                Steps.forEach(
+                    names,
+                    name ->
+                        session
+                            .ask(new MasterRequest.GetLastCommit(name), MasterReply.Transaction.class)
+                            .thenAccept(
+                                reply ->
+                                    reply.status().parts().stream()
+                                        .limit(1)
+                                        .map(TransactionStatus.Part::path)
+                                        .filter(path -> !path.isEmpty())
+                                        .forEach(cursors::add))))
+        .thenApply(done -> cursors.stream().distinct().sorted().toList());
+  }
+
+  /** Measures consumers one after another. Cursors that are missing or empty are left out. */
+  public static CompletableFuture<List<ConsumerLag>> of(InputContext context, List<String> cursors) {
+    List<ConsumerLag> all = new ArrayList<>();
+    Iterator<String> remaining = cursors.iterator();
+    return Steps.repeat(
+            () ->
+                remaining.hasNext()
+                    ? of(context, remaining.next())
+                        .thenApply(
+                            lag -> {
+                              lag.ifPresent(all::add);
+                              return true;
+                            })
+                    : completedFuture(false))
+        .thenApply(measured -> all);
+  }
+
+  private static CompletableFuture<Optional<ConsumerLag>> of(InputContext context, String path) {
+    return Steps.recover(
+            CursorFile.open(context.session(), path, false).thenCompose(CursorFile::load),
+            InputPath.ABSENT,
+            () -> completedFuture(Optional.empty()))
+        .thenCompose(
+            cursor ->
+                cursor.isEmpty()
+                    ? completedFuture(Optional.<ConsumerLag>empty())
+                    : measure(context, path, cursor.get()).thenApply(Optional::of))
+        .exceptionally(thrown -> Optional.of(unknown(path, "", 0, thrown)));
+  }
+
+  private static ConsumerLag unknown(String path, String input, long millis, Throwable thrown) {
+    return new ConsumerLag(
+        path, input, 0, -1, 0, millis, OperationFailed.failureOf(thrown).message());
+  }
+
+  private static CompletableFuture<ConsumerLag> measure(
+      InputContext shared, String path, Cursor cursor) {
+    Queue<String> losses = new ConcurrentLinkedQueue<>();
+    InputContext context =
+        shared.with(ReadSettings.forLookups(cursor.header().framing(), false), losses::add);
+    String input = CursorPaths.resolve(path, cursor.header().input());
+    InputSet inputs = InputSet.resume(context, input, cursor.positions());
+    DoubleAccumulator used = new DoubleAccumulator(Math::max, 0);
+    return inputs
+        .refresh()
+        .thenCompose(
+            measured ->
+                Steps.forEach(
+                    inputs.files().stream().filter(each -> lagOf(each) > 0).toList(),
+                    each -> retentionUsed(context, each).thenAccept(used::accumulate)))
+        .thenApply(
+            done ->
+                new ConsumerLag(
+                    path,
+                    input,
+                    inputs.files().size(),
+                    inputs.files().stream().mapToLong(ConsumerLag::lagOf).sum(),
+                    Math.min(1, used.get()),
+                    cursor.committedMillis(),
+                    losses.stream()
+                        .min(Comparator.naturalOrder())
+                        .map(loss -> loss.substring(0, loss.lastIndexOf("; ")))
+                        .orElse("")))
+        .exceptionally(thrown -> unknown(path, input, cursor.committedMillis(), thrown));
+  }
+
+  private static long lagOf(InputFile file) {
+    return Math.max(0, file.length() - file.position().offset());
+  }
+
+  private static CompletableFuture<Double> retentionUsed(InputContext context, InputFile file) {
+    long ageMillis = context.clock().wallMillis() - file.position().sinceMillis();
+    return Steps.recover(
+        context
+            .session()
+            .ask(new MasterRequest.GetProperties(file.path()), MasterReply.Properties.class)
+            .thenApply(
+                reply -> {
+                  FileProperties.Retention retention = reply.properties().retention();
+                  return retention == null
+                      ? 0
+                      : Math.max(
+                          share(lagOf(file), retention.maxBytes()),
+                          share(ageMillis, retention.maxAgeMillis()));
+                }),
+        InputPath.ABSENT,
+        () -> completedFuture(0.0));
+  }
+
+  private static double share(long value, long limit) {
+    return limit == 0 ? 0 : (double) value / limit;
+  }
+}

@@ -1,0 +1,130 @@
+package io.oncefs.client.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.consume.Position.Key;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The committed state of a consumer, and its text in the cursor file.
+ *
+ * <p>The file is a log. Each commit appends the positions that have changed, so its cost does not
+ * depend on the number of files. Now and then a commit appends a checkpoint with all positions, and
+ * whatever precedes that can be trimmed. ops/docs/reference/formats.md has the grammar.
+ *
+ * @param sequence the number of the last commit
+ * @param committedMillis when that was made, by its client's clock
+ * @param checkpointBytes the approximate size of the last checkpoint
+ * @param changeBytes the approximate size of the commits after it
+ */
+record Cursor(
+    Header header,
+    List<Position> positions,
+    long sequence,
+    long committedMillis,
+    long checkpointBytes,
+    long changeBytes) {
+
+  static final String MAGIC = "oncefs-cursor ";
+
+  private static final String VERSION = "1";
+
+  /**
+   * What does not change from one commit to the next.
+   *
+   * @param stem the start of the name of the consumer's transactions
+   * @param input the path of the input, relative to the directory of the cursor file, so that it is
+   *     right in a mirror too
+   */
+  record Header(Framing framing, String stem, String input) {}
+
+  /** The positions that one commit sets and drops. */
+  record Changes(List<Position> moved, List<Key> dropped) {}
+
+  static byte[] checkpoint(Header header, List<Position> positions, long sequence, long millis) {
+    StringBuilder text = new StringBuilder();
+    text.append(MAGIC).append(VERSION).append(' ').append(header.framing().text()).append('\n');
+    text.append("name ").append(header.stem()).append('\n');
+    text.append("input ").append(header.input()).append('\n');
+    return commit(text, new Changes(positions, List.of()), sequence, millis);
+  }
+
+  static byte[] changes(Changes changes, long sequence, long millis) {
+    return commit(new StringBuilder(), changes, sequence, millis);
+  }
+
+  private static byte[] commit(StringBuilder text, Changes changes, long sequence, long millis) {
+    changes.dropped().forEach(each -> text.append("drop ").append(each.text()).append('\n'));
+    changes.moved().forEach(each -> text.append("at ").append(each.text()).append('\n'));
+    text.append("commit ").append(sequence).append(' ').append(millis).append('\n');
+    return text.toString().getBytes(UTF_8);
+  }
+
+  /** Returns the state after the last commit, or null if the bytes are not those of a cursor. */
+  static @Nullable Cursor parse(byte[] bytes) {
+    String text = new String(bytes, UTF_8);
+    int start = text.lastIndexOf("\n" + MAGIC) + 1;
+    String[] lines = text.substring(start).split("\n", -1);
+    int last = lines.length - 2;
+    if (last < 3
+        || !lines[1].startsWith("name ")
+        || !lines[2].startsWith("input ")
+        || !lines[last].startsWith("commit ")
+        || !lines[last + 1].isEmpty()) {
+      return null;
+    }
+    Framing framing =
+        Arrays.stream(Framing.values())
+            .filter(each -> lines[0].equals(MAGIC + VERSION + " " + each.text()))
+            .findAny()
+            .orElse(null);
+    Map<Key, Position> positions = new LinkedHashMap<>();
+    long checkpointBytes = 0;
+    long seenBytes = 0;
+    try {
+      for (int i = 3; i <= last; i++) {
+        seenBytes += lines[i].length() + 1;
+        if (lines[i].startsWith("commit ")) {
+          checkpointBytes = checkpointBytes == 0 ? seenBytes : checkpointBytes;
+        } else if (!apply(lines[i], positions)) {
+          return null;
+        }
+      }
+      String[] commit = lines[last].split(" ", -1);
+      return framing == null || commit.length != 3
+          ? null
+          : new Cursor(
+              new Header(framing, afterKeyword(lines[1]), afterKeyword(lines[2])),
+              List.copyOf(positions.values()),
+              Long.parseLong(commit[1]),
+              Long.parseLong(commit[2]),
+              checkpointBytes,
+              seenBytes - checkpointBytes);
+    } catch (NumberFormatException malformed) {
+      return null;
+    }
+  }
+
+  private static boolean apply(String line, Map<Key, Position> positions) {
+    if (line.startsWith("drop ")) {
+      String[] fields = line.split(" ", -1);
+      if (fields.length == 3) {
+        positions.remove(Key.parse(fields[1], fields[2]));
+      }
+      return fields.length == 3;
+    }
+    Position position = line.startsWith("at ") ? Position.parse(afterKeyword(line)) : null;
+    if (position != null) {
+      positions.put(position.key(), position);
+    }
+    return position != null;
+  }
+
+  private static String afterKeyword(String line) {
+    return line.substring(line.indexOf(' ') + 1);
+  }
+}

@@ -1,0 +1,166 @@
+package io.oncefs.client.consume;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.FileId;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileProperties.Retention;
+import io.oncefs.protocol.file.FileStatus;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The file that holds a consumer's {@link Cursor}, and the name of the transactions that append to
+ * it.
+ *
+ * <p>That name ends with the file's original id. So it is the same in a mirror, while a cursor file
+ * that is deleted and created again, or cloned, gets a name whose sequences start afresh.
+ */
+final class CursorFile {
+  /** The part of a transaction name that marks it as a consumer's. */
+  static final String NAME_MARK = "consumer/";
+
+  /** The largest checkpoint. The file holds at most about four times as much. */
+  static final int CHECKPOINT_BYTES_MAX = 32 << 20;
+
+  private static final int FILE_BYTES_MAX = 5 * CHECKPOINT_BYTES_MAX;
+
+  /** Small chunks let a trim free their space soon. */
+  private static final FileOptions OPTIONS = new FileOptions(0, 0, 1 << 20);
+
+  private final ClusterSession session;
+  private final FileStatus status;
+
+  private CursorFile(ClusterSession session, FileStatus status) {
+    this.session = session;
+    this.status = status;
+  }
+
+  /** Looks the file up, and creates it if it is missing and that is asked for. */
+  static CompletableFuture<CursorFile> open(ClusterSession session, String path, boolean create) {
+    return (create
+            ? AtomicAppend.getOrCreate(session, path, OPTIONS)
+            : session
+                .ask(new MasterRequest.Stat(path), MasterReply.Status.class)
+                .thenApply(MasterReply.Status::status))
+        .thenCompose(
+            status ->
+                status.directory()
+                    ? Steps.fail(
+                        Failure.Kind.IS_A_DIRECTORY,
+                        path + " is a directory, and not the cursor of a consumer")
+                    : completedFuture(new CursorFile(session, status)));
+  }
+
+  String path() {
+    return status.path();
+  }
+
+  FileId id() {
+    return status.file();
+  }
+
+  String transactionName(Cursor.Header header) {
+    return header.stem() + "-" + status.originalId();
+  }
+
+  /**
+   * Prepares an empty file for its first commit. Processes that do this at the same time get the
+   * same header, so they compete under one transaction name.
+   */
+  CompletableFuture<Cursor.Header> prepare(InputContext context, String input) {
+    CompletableFuture<String> prefix =
+        context.secure()
+            ? session
+                .ask(new MasterRequest.GetPermission(path()), MasterReply.Permissions.class)
+                .thenApply(reply -> "@" + reply.permission().owner() + "/")
+            : completedFuture("");
+    String name = NAME_MARK + CursorPaths.nameOf(path()) + "/" + status.createdMillis();
+    // The retention of the input must not trim a cursor that lies within it.
+    return session
+        .change(
+            id -> new FileChange.SetRetention(id, path(), Retention.FOREVER),
+            MasterReply.Status.class)
+        .thenCombine(
+            prefix,
+            (exempted, owner) ->
+                new Cursor.Header(
+                    context.settings().framing(),
+                    owner + name,
+                    CursorPaths.relativize(path(), input)));
+  }
+
+  /** Reads the committed state, which is absent before the first commit. */
+  CompletableFuture<Optional<Cursor>> load() {
+    CompletableFuture<Optional<Cursor>> loaded =
+        session
+            .reader(id())
+            .thenCompose(
+                reader ->
+                    reader
+                        .length()
+                        .thenCompose(
+                            length -> {
+                              long first = reader.firstOffset();
+                              if (length == 0) {
+                                return completedFuture(Optional.empty());
+                              } else if (first > length) {
+                                return load();
+                              } else if (first == length || length - first > FILE_BYTES_MAX) {
+                                return damaged();
+                              }
+                              return reader
+                                  .read(first, (int) (length - first), length)
+                                  .thenCompose(
+                                      slices -> parse(InputFile.joined(new byte[0], slices)));
+                            }));
+    // Another process may have committed a checkpoint and trimmed the file meanwhile.
+    return Steps.recover(loaded, Set.of(Failure.Kind.TRIMMED), this::load);
+  }
+
+  private CompletableFuture<Optional<Cursor>> parse(byte[] bytes) {
+    Cursor cursor = Cursor.parse(bytes);
+    return cursor == null ? damaged() : completedFuture(Optional.of(cursor));
+  }
+
+  private <T> CompletableFuture<T> damaged() {
+    return Steps.fail(
+        Failure.Kind.INVALID_ARGUMENT,
+        path()
+            + " is not the cursor of a consumer, or was changed by something else, or was written"
+            + " by a newer version");
+  }
+
+  /** Returns the last committed sequence of the consumer's transactions, or 0. */
+  CompletableFuture<Long> lastSequence(Cursor.Header header) {
+    return Steps.recover(
+        session
+            .ask(
+                new MasterRequest.GetLastCommit(transactionName(header)),
+                MasterReply.Transaction.class)
+            .thenApply(reply -> reply.status().sequence()),
+        Set.of(Failure.Kind.NOT_FOUND),
+        () -> completedFuture(0L));
+  }
+
+  /**
+   * Drops what precedes a checkpoint. A failure is ignored, because the next checkpoint makes up
+   * for it. A trim takes a path, so the current one is looked up first.
+   */
+  CompletableFuture<Boolean> trim(long offset) {
+    return session
+        .ask(new MasterRequest.StatFile(id()), MasterReply.Status.class)
+        .thenCompose(
+            current ->
+                session.change(
+                    id -> new FileChange.Trim(id, current.status().path(), offset),
+                    MasterReply.Status.class))
+        .handle((trimmed, thrown) -> thrown == null);
+  }
+}

@@ -1,0 +1,24 @@
+package io.oncefs.client.consume;
+
+/**
+ * Says how records are read.
+ *
+ * @param recordBytesMax the largest value; a larger record is malformed
+ * @param pollBytesMax the most bytes of the files that one poll covers, unless its only record is
+ *     larger
+ * @param fromEnd whether a reader without a position skips the records that exist already
+ * @param skipLost whether to continue after a position that is no longer valid, instead of failing
+ */
+public record ReadSettings(
+    Framing framing,
+    int recordBytesMax,
+    int pollBytesMax,
+    int pollRecordsMax,
+    boolean fromEnd,
+    boolean skipLost) {
+
+  /** Returns the settings for looking at the files without reading their records. */
+  static ReadSettings forLookups(Framing framing, boolean fromEnd) {
+    return new ReadSettings(framing, 1, 1, 1, fromEnd, true);
+  }
+}

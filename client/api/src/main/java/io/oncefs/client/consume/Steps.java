@@ -1,0 +1,74 @@
+package io.oncefs.client.consume;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Composes asynchronous steps. */
+final class Steps {
+  /** How many files are looked up at the same time. */
+  static final int PARALLEL_MAX = 32;
+
+  private Steps() {}
+
+  /** Repeats a step until it yields false. Steps that complete at once do not grow the stack. */
+  static CompletableFuture<Boolean> repeat(Supplier<CompletableFuture<Boolean>> step) {
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    run(step, ended);
+    return ended;
+  }
+
+  private static void run(
+      Supplier<CompletableFuture<Boolean>> step, CompletableFuture<Boolean> ended) {
+    CompletableFuture<Boolean> next;
+    do {
+      next = completedFuture(true).thenCompose(started -> step.get());
+    } while (next.isDone() && !next.isCompletedExceptionally() && next.join());
+    var unused =
+        next.whenComplete(
+            (more, thrown) -> {
+              if (thrown != null) {
+                ended.completeExceptionally(thrown);
+              } else if (more) {
+                run(step, ended);
+              } else {
+                ended.complete(true);
+              }
+            });
+  }
+
+  /** Runs an action for each item, several at a time. It ends only when no action still runs. */
+  static <T> CompletableFuture<Boolean> forEach(
+      List<T> items, Function<T, CompletableFuture<?>> action) {
+    Iterator<T> remaining = items.iterator();
+    return repeat(
+        () -> {
+          CompletableFuture<Boolean> all = completedFuture(true);
+          for (int i = 0; i < PARALLEL_MAX && remaining.hasNext(); i++) {
+            all = all.thenCombine(action.apply(remaining.next()), (earlier, result) -> true);
+          }
+          return all.thenApply(done -> remaining.hasNext());
+        });
+  }
+
+  /** Continues with another step if a future fails with one of these kinds. */
+  static <T> CompletableFuture<T> recover(
+      CompletableFuture<T> future, Set<Failure.Kind> kinds, Supplier<CompletableFuture<T>> other) {
+    return future.exceptionallyCompose(
+        thrown ->
+            kinds.contains(OperationFailed.failureOf(thrown).kind())
+                ? other.get()
+                : CompletableFuture.failedFuture(thrown));
+  }
+
+  static <T> CompletableFuture<T> fail(Failure.Kind kind, String message) {
+    return OperationFailed.future(Failure.of(kind, message));
+  }
+}

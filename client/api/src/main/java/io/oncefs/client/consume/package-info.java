@@ -1,0 +1,9 @@
+/**
+ * Reads records from growing files, and commits a consumer's position together with its outputs.
+ * Everything here is asynchronous, so the simulator runs it unchanged. It is not part of the public
+ * API.
+ */
+@NullMarked
+package io.oncefs.client.consume;
+
+import org.jspecify.annotations.NullMarked;

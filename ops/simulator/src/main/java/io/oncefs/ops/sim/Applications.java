@@ -4,6 +4,7 @@ import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.bank.BankWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.consume.ConsumerWorkload;
 import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.edit.FeedWorkload;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Applications {
   private final List<ActorWorkload> all = new ArrayList<>();
   private final @Nullable UpgradeWorkload upgrade;
+  private final @Nullable ConsumerWorkload consumers;
   private final @Nullable RestoreWorkload restore;
 
   /** The cluster must not have started. */
@@ -48,6 +50,8 @@ final class Applications {
     if (scenario.has(Feature.SHARED_WRITERS)) {
       add(new SharedWriterWorkload(cluster, run, operations));
     }
+    consumers =
+        scenario.has(Feature.CONSUMERS) ? add(new ConsumerWorkload(cluster, run, operations)) : null;
     TierWorkload tiers = null;
     if (scenario.has(Feature.TIERS) || scenario.has(Feature.CODES)) {
       tiers = add(new TierWorkload(cluster, run, features, paths));
@@ -99,6 +103,13 @@ final class Applications {
   void finishUpgrade() {
     if (upgrade != null) {
       upgrade.finish();
+    }
+  }
+
+  /** Continues the workloads that can fail over, on the promoted copy at a path. */
+  void continueOnMirror(SimClient client, String root) {
+    if (consumers != null) {
+      consumers.continueOnMirror(client, root);
     }
   }
 

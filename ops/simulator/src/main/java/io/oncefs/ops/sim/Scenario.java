@@ -44,7 +44,7 @@ record Scenario(
 
   /**
    * With codes, every seventh seed has enough chunkservers for 6+3, and every third has a bucket
-   * too.
+   * too. With consumers, every third seed has a mirror.
    */
   private static Scenario preset(long seed, SimulationPlan plan) {
     Workload workload = plan.workload();
@@ -58,6 +58,9 @@ record Scenario(
       if (Math.floorMod(seed + seed / 12, 3L) == 0) {
         features.add(Feature.TIERS);
       }
+    }
+    if (workload == Workload.CONSUME && Math.floorMod(seed + seed / 12, 3L) == 0) {
+      features.add(Feature.MIRROR);
     }
     return new Scenario(
         features,
@@ -73,7 +76,9 @@ record Scenario(
     SplittableRandom random = new SplittableRandom(seed).split();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     for (Feature each : Feature.values()) {
-      if (random.nextDouble() < each.chance) {
+      // A separate draw leaves the other seeds as they are, and with them the mutants they kill.
+      SplittableRandom draw = each == Feature.CONSUMERS ? new SplittableRandom(~seed) : random;
+      if (draw.nextDouble() < each.chance) {
         features.add(each);
       }
     }

@@ -122,7 +122,7 @@ public final class Simulation implements ActorWorkload.Run {
       }
       if (anomalies.isEmpty() && mirror != null) {
         cluster.bucket.setFaults(Set.of(), 0);
-        mirror.finish();
+        mirror.finish(applications::continueOnMirror);
       }
       if (anomalies.isEmpty()) {
         // An admin fault may have outlasted the first attempt to undo it.

@@ -110,6 +110,8 @@ public enum Workload {
    * named.
    */
   SHARED(0, 3, 0, 2, 500, 2, 50, 150),
+  /** Two processes of one consumer compete. It runs only when it is named. */
+  CONSUME(0, 2, 0, 2, 500, 2, 50, 150),
   /** Each seed draws its own features, faults and cluster. It runs only when it is named. */
   SWARM(0, 2, 0, 2, 500, 2, 50, 150);
 
@@ -233,6 +235,7 @@ public enum Workload {
       case BANK_MIRROR -> EnumSet.of(Feature.BANK, Feature.MIRROR);
       case EDITS_MIRROR -> editing(Feature.FEEDS, Feature.MIRROR);
       case SHARED -> EnumSet.of(Feature.SHARED_WRITERS);
+      case CONSUME -> EnumSet.of(Feature.CONSUMERS);
       case SWARM -> EnumSet.allOf(Feature.class);
     };
   }

@@ -182,31 +182,32 @@ public enum CoverageProbe {
   ROUND_REFUSED("the commit of a round was refused"),
   ROUND_KEPT_BY_SEAL("a seal kept an undecided batch, because its commit was logged"),
   ROUND_CUT_BY_SEAL("a seal cut an undecided batch"),
-  ABORT_TOO_LATE("an abort found its transaction committed");
+  ABORT_TOO_LATE("an abort found its transaction committed"),
+  // Only the consumers reach the branches from here on.
+  CONSUMER_OVERTAKEN("a consumer's commit lost against another process"),
+  CONSUMER_KILLED_IN_COMMIT("a consumer was killed during a commit"),
+  CONSUMER_STAGED("a consumer committed outputs that had to be staged"),
+  CONSUMER_TRIMMED("a consumer found that unread records were trimmed"),
+  CONSUMER_TRUNCATED("a consumer found that records that it had read were cut off"),
+  CONSUMER_INPUT_DELETED("an input of a consumer was deleted"),
+  CONSUMER_CURSOR_TRIMMED("a cursor file was trimmed after a checkpoint"),
+  CONSUMER_PROMOTED("a consumer continued on a promoted mirror"),
+  CONSUMER_AHEAD_OF_COPY("a consumer had read bytes that a promoted copy lacks");
 
   private static final NavigableMap<CoverageProbe, Feature> FIRST_OF_FEATURE =
       new TreeMap<>(
-          Map.of(
-              values()[0],
-              Feature.APPENDS,
-              APPEND_TO_FINISHED,
-              Feature.EDITS,
-              USER_DENIED,
-              Feature.USERS,
-              IMAGE_BEGIN,
-              Feature.TIERS,
-              STRIPE_RELEASE,
-              Feature.CODES,
-              STRIPE_SPREAD,
-              Feature.RACKS,
-              RESTORE_WITHOUT_TIER,
-              Feature.RESTORE,
-              FEED_RESUMED,
-              Feature.FEEDS,
-              MIRROR_TAKEN_OVER,
-              Feature.MIRROR,
-              TRANSFER_DUPLICATE,
-              Feature.BANK));
+          Map.ofEntries(
+              Map.entry(values()[0], Feature.APPENDS),
+              Map.entry(APPEND_TO_FINISHED, Feature.EDITS),
+              Map.entry(USER_DENIED, Feature.USERS),
+              Map.entry(IMAGE_BEGIN, Feature.TIERS),
+              Map.entry(STRIPE_RELEASE, Feature.CODES),
+              Map.entry(STRIPE_SPREAD, Feature.RACKS),
+              Map.entry(RESTORE_WITHOUT_TIER, Feature.RESTORE),
+              Map.entry(FEED_RESUMED, Feature.FEEDS),
+              Map.entry(MIRROR_TAKEN_OVER, Feature.MIRROR),
+              Map.entry(TRANSFER_DUPLICATE, Feature.BANK),
+              Map.entry(CONSUMER_OVERTAKEN, Feature.CONSUMERS)));
 
   private final String description;
 

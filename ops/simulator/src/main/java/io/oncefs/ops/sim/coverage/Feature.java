@@ -38,7 +38,9 @@ public enum Feature {
   /** At the end, the masters are restored from a backup, and everything is checked again. */
   RESTORE(0.5),
   /** The leader keeps an archive, which fails now and then. A restore uses it. */
-  ARCHIVE(0.5);
+  ARCHIVE(0.5),
+  /** Two processes of one consumer copy records, and continue on the mirror if there is one. */
+  CONSUMERS(0.4);
 
   /** The modelled files with all kinds of change. */
   public static final Set<Feature> EDITING =

@@ -1,11 +1,13 @@
 package io.oncefs.ops.sim.mirror;
 
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.nemesis.Nemesis;
 import io.oncefs.runtime.FaultHandler;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,8 +83,12 @@ public final class MirrorSite {
     }
   }
 
-  /** Completes the promotion after the last fault, and checks the result. */
-  public void finish() {
+  /**
+   * Completes the promotion after the last fault, and checks the result.
+   *
+   * @param failOver continues the applications with a client of the copy, and the copy's path
+   */
+  public void finish(BiConsumer<SimClient, String> failOver) {
     if (sites != null) {
       sites.finish();
     }
@@ -93,6 +99,7 @@ public final class MirrorSite {
     mirror.awaitPromotion();
     steady.stop();
     mirror.check();
+    failOver.accept(mirror.operator, ROOT);
     local.finish();
     target.masters.forEach(each -> each.brokenInvariants().forEach(run::anomaly));
     target.allNodes().forEach(SimNode::kill);

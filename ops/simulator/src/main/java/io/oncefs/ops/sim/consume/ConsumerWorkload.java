@@ -1,0 +1,312 @@
+package io.oncefs.ops.sim.consume;
+
+import io.oncefs.client.consume.ConsumerSession;
+import io.oncefs.client.consume.Delivery;
+import io.oncefs.client.consume.Framing;
+import io.oncefs.client.consume.ReadSettings;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.sim.SimHost;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets two processes of one consumer compete, while producers append to its input and edit it.
+ * {@link CopyCheck} says what the outputs must be in the end. If the run has a mirror, the consumer
+ * also continues on the promoted copy, where the same must hold.
+ */
+public final class ConsumerWorkload extends ActorWorkload {
+  static final String TOP = "/consume";
+  static final String INPUT = TOP + "/in";
+  static final String BELOW = INPUT + "/below";
+
+  /** The first logs are never finished or deleted. */
+  static final int LASTING_LOGS = 2;
+
+  /** The file that is created after a promotion, and the start of the labels in it. */
+  static final String LATE_NAME = "log0";
+
+  static final String LATE_LABEL = "late";
+
+  /** The index of the actors that run in the consumer's own processes. */
+  private static final int COPIER = -1;
+
+  private static final int FAILURES_MAX = 100;
+
+  final Records records;
+  final List<Log> logs = new ArrayList<>();
+
+  /** Whether the consumer has stored its start. What is trimmed before that is no loss. */
+  boolean hasStarted;
+
+  private final SplittableRandom random;
+  private final Pipeline source;
+  private @Nullable Log pieces;
+  private boolean beganAtOldLevel;
+  private boolean drained;
+  private int labels;
+  private int names;
+
+  public ConsumerWorkload(SimCluster cluster, Run run, int attempts) {
+    super(cluster, run, attempts);
+    this.random = cluster.scheduler.random();
+    Framing framing = random.nextBoolean() ? Framing.LINES : Framing.LENGTH_PREFIXED;
+    this.records = new Records(framing, 20 + random.nextInt(random.nextBoolean() ? 40 : 6_000));
+    ReadSettings settings =
+        new ReadSettings(
+            framing,
+            records.size(),
+            1 + random.nextInt(30 * records.size()),
+            1 + random.nextInt(20),
+            false,
+            false);
+    Clock clock =
+        new SimHost(cluster.scheduler, (what, cause) -> run.anomaly(what + ": " + cause)).clock();
+    this.source = new Pipeline("", records, settings, clock, new Losses());
+  }
+
+  Pipeline source() {
+    return source;
+  }
+
+  Log pieces() {
+    return Objects.requireNonNull(pieces);
+  }
+
+  String newName() {
+    return "log" + ++names;
+  }
+
+  List<String> newLabels(int count) {
+    return Stream.generate(() -> "record" + labels++).limit(count).toList();
+  }
+
+  static MasterRequest.Change create(RequestId request, String path) {
+    FileOptions options = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
+    return new MasterRequest.CreateFile(request, path, options, true, false);
+  }
+
+  static CompletableFuture<?> append(
+      ClusterSession session, FileId file, Slice bytes, long ifLength) {
+    return session
+        .appender(file, SimClient.WRITER_SETTINGS)
+        .thenCompose(
+            writer ->
+                writer
+                    .append(0, bytes, ifLength)
+                    .whenComplete((done, thrown) -> session.close(writer)));
+  }
+
+  @Override
+  public void setUp(SimClient client) {
+    change(client, id -> new MasterRequest.MakeDirectory(id, BELOW, true));
+    for (int i = 0; i < LASTING_LOGS; i++) {
+      logs.add(createLog(client, newName()));
+    }
+    pieces = createLog(client, "pieces");
+    beganAtOldLevel = !cluster.read(Counters::level).includes(FeatureLevel.V9);
+    for (int i = 0; i < 2; i++) {
+      List<Runnable> starts = new ArrayList<>();
+      SimClient process = cluster.addClient(() -> starts.forEach(Runnable::run));
+      starts.add(addActors(process, COPIER));
+      process.start();
+    }
+  }
+
+  private Log createLog(SimClient client, String name) {
+    return new Log(name, change(client, id -> create(id, INPUT + "/" + name)).file());
+  }
+
+  @Override
+  protected List<Actor> actors(SimClient client, int index) {
+    return List.of(index == COPIER ? new Copier(this, client) : new Producer(this, client));
+  }
+
+  /** Returns whether a failure reports a lost position, and checks that there is a reason for it. */
+  boolean isLoss(Failure failure, boolean promoted) {
+    String name = Losses.fileIn(failure.message());
+    Optional<Log> log = logs.stream().filter(each -> each.name.equals(name)).findAny();
+    boolean justified;
+    if (failure.kind() == Failure.Kind.TRIMMED) {
+      justified = log.filter(each -> each.trimmed).isPresent();
+      hit(CoverageProbe.CONSUMER_TRIMMED);
+    } else if (failure.kind() == Failure.Kind.TRUNCATED) {
+      justified = promoted ? !name.isEmpty() : log.filter(each -> each.truncations > 0).isPresent();
+      hit(promoted ? CoverageProbe.CONSUMER_AHEAD_OF_COPY : CoverageProbe.CONSUMER_TRUNCATED);
+    } else if (failure.kind() == Failure.Kind.NOT_FOUND) {
+      justified = log.filter(each -> each.deleted).isPresent();
+    } else {
+      return false;
+    }
+    if (!justified) {
+      run.anomaly("a consumer reports a loss without a reason: " + failure);
+    }
+    return true;
+  }
+
+  void requireCausedByFaults(Failure failure) {
+    boolean expected =
+        failure.isTransient()
+            || failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
+            || failure.kind() == Failure.Kind.CORRUPT
+            || (failure.kind() == Failure.Kind.UPGRADE_REQUIRED && beganAtOldLevel);
+    if (!expected) {
+      run.anomaly("a consumer has failed: " + failure);
+    }
+  }
+
+  private void hit(CoverageProbe probe) {
+    cluster.coverage().counts().hit(probe);
+  }
+
+  /**
+   * Runs the consumer until it has caught up. Its last commit fences an abandoned transaction.
+   *
+   * @return false if it asks its operator which file is the copy of an input. That needs a rename
+   *     and a coincidence of ids.
+   */
+  private boolean drain(Pipeline pipeline, ClusterSession session, boolean promoted) {
+    ConsumerSession consumer = null;
+    for (int failures = 0; failures < FAILURES_MAX; ) {
+      try {
+        consumer = consumer != null ? consumer : attempt(pipeline.open(session));
+        List<Delivery> polled = attempt(consumer.poll(0, false));
+        if (attempt(consumer.commit(pipeline.outputs(polled, false))) && polled.isEmpty()) {
+          return true;
+        }
+      } catch (OperationFailed failed) {
+        failures++;
+        if (promoted && failed.failure().message().contains("is its copy")) {
+          return false;
+        } else if (isLoss(failed.failure(), promoted)) {
+          run.await(pipeline.skipLosses(session).handle((done, thrown) -> true), "a reset");
+        } else {
+          requireCausedByFaults(failed.failure());
+        }
+      }
+    }
+    run.anomaly("the consumer of " + pipeline.input() + " does not catch up");
+    return false;
+  }
+
+  private <T> T attempt(CompletableFuture<T> future) throws OperationFailed {
+    Optional<Failure> failure =
+        run.await(
+            future.handle(
+                (value, thrown) -> Optional.ofNullable(thrown).map(OperationFailed::failureOf)),
+            "a call of the consumer");
+    if (failure.isPresent()) {
+      throw new OperationFailed(failure.get());
+    }
+    return future.join();
+  }
+
+  @Override
+  public void settle(SimClient client) {
+    // A lost disk can keep an upgrade from reaching the level that consumers need.
+    drained =
+        cluster.read(Counters::level).includes(FeatureLevel.V9)
+            && drain(source, client.session(), false);
+    CopyCheck check = new CopyCheck(source, client.session(), run);
+    check.files().forEach(each -> sealIfOpen(client, each));
+    if (drained) {
+      source.outputPaths().forEach(each -> seal(client, each));
+      seal(client, source.cursor());
+      if (check.status(source.cursor()).firstOffset() > 0) {
+        hit(CoverageProbe.CONSUMER_CURSOR_TRIMMED);
+      }
+    }
+  }
+
+  private void sealIfOpen(SimClient client, FileStatus file) {
+    if (file.openTail()) {
+      seal(client, file.path());
+    }
+  }
+
+  @Override
+  public void check(SimClient client) {
+    if (!drained) {
+      return;
+    }
+    Set<String> copied = new CopyCheck(source, client.session(), run).run();
+    for (Log each : logs) {
+      if (each.deleted && !each.trimmed && each.truncations == 0) {
+        hit(CoverageProbe.CONSUMER_INPUT_DELETED);
+        if (!copied.containsAll(each.acknowledged) && !source.losses().wasRemoved(each.name)) {
+          run.anomaly("records of the deleted " + each.name + " were skipped silently");
+        }
+      }
+    }
+  }
+
+  /**
+   * Continues the consumer on a promoted mirror of the root directory, after the producers have
+   * appended there too, and checks its outputs.
+   */
+  public void continueOnMirror(SimClient client, String root) {
+    // Copies have original ids only if both clusters had level 9 from the start.
+    if (beganAtOldLevel) {
+      return;
+    }
+    Pipeline copy = new Pipeline(root, records, source.settings(), source.clock(), source.losses().copy());
+    CopyCheck check = new CopyCheck(copy, client.session(), run);
+    if (random.nextBoolean() && !drain(copy, client.session(), true)) {
+      return;
+    }
+    for (FileStatus each : check.files()) {
+      if (each.access() == FileStatus.Access.WRITABLE
+          && run.await(client.session().length(each.file()), "a length") % records.size() == 0) {
+        appendNow(client, each.file(), newLabels(1 + random.nextInt(12)));
+      }
+    }
+    FileId late = change(client, id -> create(id, copy.input() + "/" + LATE_NAME)).file();
+    appendNow(client, late, List.of(LATE_LABEL + 1, LATE_LABEL + 2));
+    if (drain(copy, client.session(), true)) {
+      check.run();
+      hit(CoverageProbe.CONSUMER_PROMOTED);
+    }
+  }
+
+  private void appendNow(SimClient client, FileId file, List<String> newLabels) {
+    Slice bytes = records.encode(newLabels);
+    for (int at = 0; at < bytes.length(); at += records.size()) {
+      run.await(
+          append(
+              client.session(),
+              file,
+              bytes.slice(at, records.size()),
+              ChunkRequest.AppendRecord.ANY_LENGTH),
+          "an append to a promoted copy");
+    }
+  }
+
+  @Override
+  public void deleteAll(SimClient client) {
+    delete(client, TOP);
+  }
+}

@@ -1,0 +1,135 @@
+package io.oncefs.ops.sim.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.common.Limits;
+import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.consume.Records.Copied;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.file.FileStatus;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Compares the outputs of a consumer that has caught up with its inputs.
+ *
+ * <ul>
+ *   <li>Both outputs have the same records, and none of them twice.
+ *   <li>They have every record that an input still has, with its offset.
+ *   <li>A record that was trimmed is in the outputs, or its loss was reported.
+ *   <li>If they have a record that was cut off, that was reported.
+ *   <li>They have nothing from files that consumers ignore.
+ * </ul>
+ */
+final class CopyCheck {
+  private final Pipeline pipeline;
+  private final ClusterSession session;
+  private final ActorWorkload.Run run;
+
+  CopyCheck(Pipeline pipeline, ClusterSession session, ActorWorkload.Run run) {
+    this.pipeline = pipeline;
+    this.session = session;
+    this.run = run;
+  }
+
+  /** Returns the files in the input's two directories, including ignored ones. */
+  List<FileStatus> files() {
+    List<FileStatus> files = new ArrayList<>();
+    for (String directory : List.of(pipeline.input(), pipeline.root() + ConsumerWorkload.BELOW)) {
+      MasterRequest list = new MasterRequest.ListDirectory(directory, "", Limits.PAGE_MAX);
+      run.await(session.ask(list, MasterReply.Page.class), "a listing").entries().stream()
+          .filter(each -> !each.directory())
+          .forEach(files::add);
+    }
+    return files;
+  }
+
+  FileStatus status(String path) {
+    return run.await(session.ask(new MasterRequest.Stat(path), MasterReply.Status.class), path)
+        .status();
+  }
+
+  /** Runs the check, and returns the labels in the outputs. */
+  Set<String> run() {
+    List<Copied> copied = output(pipeline.outputPaths().get(0));
+    require(copied.equals(output(pipeline.outputPaths().get(1))), "the two outputs differ");
+    Set<String> labels = new HashSet<>();
+    for (Copied each : copied) {
+      require(!each.label().equals("?"), each + " is not a whole record");
+      require(labels.add(each.label()), each + " was copied twice");
+    }
+    for (FileStatus each : files()) {
+      check(each, copied);
+    }
+    return labels;
+  }
+
+  private void check(FileStatus file, List<Copied> all) {
+    String name = Losses.fileIn(file.path());
+    int size = pipeline.records().size();
+    byte[] content = read(file);
+    Set<Copied> present = new HashSet<>();
+    for (int at = 0; at + size <= content.length; at += size) {
+      String label = pipeline.records().labelAt(content, at);
+      Copied expected = new Copied(file.originalId(), file.firstOffset() + at, label);
+      require(all.contains(expected) != name.isEmpty(), expected + " of " + file.path() + " was " + (name.isEmpty() ? "not ignored" : "not copied"));
+      present.add(expected);
+    }
+    // This file is never edited, and its id may also be the original id of a copy.
+    if (name.equals(ConsumerWorkload.LATE_NAME)) {
+      return;
+    }
+    List<Copied> copied =
+        all.stream()
+            .filter(each -> each.originalId() == file.originalId())
+            .filter(each -> !each.label().startsWith(ConsumerWorkload.LATE_LABEL))
+            .toList();
+    Set<Long> offsets = copied.stream().map(Copied::offset).collect(Collectors.toSet());
+    for (long offset = 0; offset < file.firstOffset(); offset += size) {
+      require(
+          offsets.contains(offset) || pipeline.losses().wasTrimmed(name, offset),
+          "the trimmed record at " + offset + " of " + file.path() + " was skipped silently");
+    }
+    for (Copied each : copied) {
+      require(
+          each.offset() < file.firstOffset()
+              || present.contains(each)
+              || pipeline.losses().wasCut(name),
+          each + " was copied and then cut from " + file.path() + ", which was not reported");
+    }
+  }
+
+  private List<Copied> output(String path) {
+    return new String(read(status(path)), UTF_8)
+        .lines()
+        .filter(line -> !line.isEmpty())
+        .map(Copied::parse)
+        .toList();
+  }
+
+  private byte[] read(FileStatus file) {
+    FileReadSession reader = run.await(session.reader(file.file()), "a reader");
+    long length = run.await(reader.length(), "the length of " + file.path());
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    if (length > file.firstOffset()) {
+      run.await(
+              reader.read(file.firstOffset(), (int) (length - file.firstOffset()), length),
+              file.path() + " to be read")
+          .forEach(each -> bytes.writeBytes(each.toBytes()));
+    }
+    return bytes.toByteArray();
+  }
+
+  private void require(boolean holds, String otherwise) {
+    if (!holds) {
+      run.anomaly(otherwise);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.oncefs.ops.sim.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.consume.ConsumerSession;
+import io.oncefs.client.consume.CursorPaths;
+import io.oncefs.client.consume.Delivery;
+import io.oncefs.client.consume.InputContext;
+import io.oncefs.client.consume.ReadSettings;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Slice;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.runtime.Clock;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * The consumer on one cluster. It writes a line for each record to two outputs.
+ *
+ * @param root what precedes the paths on this cluster; empty on the source of a mirror
+ */
+record Pipeline(String root, Records records, ReadSettings settings, Clock clock, Losses losses) {
+  /** Makes checkpoints, and with them trims of the cursor, frequent. */
+  private static final int CHANGE_BYTES_MIN = 200;
+
+  /** Too much for a small transaction. */
+  private static final int LARGE_BYTES = 260 << 10;
+
+  String input() {
+    return root + ConsumerWorkload.INPUT;
+  }
+
+  String cursor() {
+    return CursorPaths.child(CursorPaths.defaultDirectory(input(), true), "copy");
+  }
+
+  List<String> outputPaths() {
+    return List.of(root + ConsumerWorkload.TOP + "/out/a", root + ConsumerWorkload.TOP + "/out/b");
+  }
+
+  CompletableFuture<ConsumerSession> open(ClusterSession session) {
+    return context(session)
+        .thenCompose(
+            context ->
+                ConsumerSession.open(
+                    context, input(), cursor(), SimClient.WRITER_SETTINGS, CHANGE_BYTES_MIN));
+  }
+
+  CompletableFuture<Boolean> skipLosses(ClusterSession session) {
+    return context(session)
+        .thenCompose(
+            context ->
+                ConsumerSession.reset(
+                    context,
+                    cursor(),
+                    SimClient.WRITER_SETTINGS,
+                    new ConsumerSession.Reset.PastLosses()));
+  }
+
+  private CompletableFuture<InputContext> context(ClusterSession session) {
+    return InputContext.open(session, clock, settings, losses::add);
+  }
+
+  /** Returns the outputs for some records. Empty lines pad them. */
+  Map<String, Slice> outputs(List<Delivery> polled, boolean large) {
+    String lines = polled.stream().map(records::copy).collect(Collectors.joining());
+    Map<String, Slice> outputs = new LinkedHashMap<>();
+    for (String each : outputPaths()) {
+      int padding = large && outputs.isEmpty() ? LARGE_BYTES : 1;
+      outputs.put(each, Slice.of((lines + "\n".repeat(padding)).getBytes(UTF_8)));
+    }
+    return outputs;
+  }
+}

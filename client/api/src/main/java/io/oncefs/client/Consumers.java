@@ -4,6 +4,7 @@ import io.oncefs.client.consume.ConsumerLag;
 import io.oncefs.client.consume.ConsumerSession;
 import io.oncefs.client.consume.ConsumerSession.Reset;
 import io.oncefs.client.consume.CursorPaths;
+import io.oncefs.client.consume.CursorSettings;
 import io.oncefs.client.consume.InputContext;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.ClusterSession;
@@ -31,7 +32,7 @@ public final class Consumers {
   private final NamespaceClient namespace;
   private final DirectoryLister listing;
   private final Clock clock;
-  private final WriterSettings writerSettings;
+  private final CursorSettings cursorSettings;
 
   Consumers(
       ClusterSession session,
@@ -43,7 +44,7 @@ public final class Consumers {
     this.namespace = namespace;
     this.listing = listing;
     this.clock = clock;
-    this.writerSettings = writerSettings;
+    this.cursorSettings = CursorSettings.defaults(writerSettings);
   }
 
   RecordConsumer open(String name, String path, ConsumerOptions options) throws OnceFsException {
@@ -52,8 +53,7 @@ public final class Consumers {
     namespace.status(path);
     return new RecordConsumer(
         ExceptionMapper.await(
-            ConsumerSession.open(
-                context(options), path, cursor, writerSettings, ConsumerSession.CHANGE_BYTES_MIN)));
+            ConsumerSession.open(context(options), path, cursor, cursorSettings)));
   }
 
   RecordInput input(String path, ConsumerOptions options) throws OnceFsException {
@@ -94,7 +94,7 @@ public final class Consumers {
    * @throws PermissionDenied if the caller is not an administrator
    */
   public List<ConsumerInfo> list() throws OnceFsException {
-    return measure(ExceptionMapper.await(ConsumerLag.findCursors(session)));
+    return measure(ExceptionMapper.await(ConsumerLag.findCursors(session::ask)));
   }
 
   /**
@@ -178,7 +178,7 @@ public final class Consumers {
     List<String> losses = Collections.synchronizedList(new ArrayList<>());
     InputContext context = ExceptionMapper.await(ConsumerLag.context(session, clock, losses::add));
     ExceptionMapper.await(
-        ConsumerSession.reset(context, TextChecks.path(cursor), writerSettings, reset));
+        ConsumerSession.reset(context, TextChecks.path(cursor), cursorSettings, reset));
     return losses.stream().distinct().sorted().toList();
   }
 }

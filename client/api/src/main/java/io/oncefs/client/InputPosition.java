@@ -32,6 +32,16 @@ public final class InputPosition {
     return Long.toHexString(position.key().cluster()) + "-" + position.key().file();
   }
 
+  /** Returns the file's {@linkplain FileInfo#id id} on the cluster where it was last read. */
+  public long fileId() {
+    return position.key().file();
+  }
+
+  /** Returns the file's {@linkplain FileInfo#originalId original id}. */
+  public long originalId() {
+    return position.originalId();
+  }
+
   /** Returns whether another position was last used on the same cluster as this one. */
   public boolean isOnClusterOf(InputPosition other) {
     return position.key().cluster() == other.position.key().cluster();
@@ -45,6 +55,11 @@ public final class InputPosition {
   /** Returns the file's last known path below the input; empty if the input is the file. */
   public String name() {
     return position.name();
+  }
+
+  /** Returns the position at offset 0 of the same file. */
+  public InputPosition atFileStart() {
+    return new InputPosition(position.atFileStart());
   }
 
   Position position() {

@@ -251,8 +251,8 @@ public final class OnceFs implements AutoCloseable {
 
   /**
    * Opens a named consumer of a file, or of all files below a directory. It ignores files and
-   * directories whose names begin with {@code .} or {@code _}, or end with {@code ._COPYING_}. A new
-   * consumer stores its starting position at once, in a {@linkplain
+   * directories whose names begin with {@code .} or {@code _}, or end with {@code ._COPYING_}. A
+   * new consumer stores its starting position at once, in a {@linkplain
    * ConsumerOptions#cursorDirectory cursor file}.
    *
    * @param name 1 to 100 ASCII letters, digits, dots, underscores and hyphens, beginning with a

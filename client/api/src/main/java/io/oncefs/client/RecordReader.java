@@ -81,7 +81,10 @@ public final class RecordReader {
     }
   }
 
-  /** Returns the last positions of the assigned files that have ended since the last call. */
+  /**
+   * Returns the last positions of the files that have left {@link #positions} since the last call.
+   * Those are assigned files that have ended, and other files that have left the input for good.
+   */
   public List<InputPosition> takeEnded() {
     return wrap(inputs.takeEnded());
   }

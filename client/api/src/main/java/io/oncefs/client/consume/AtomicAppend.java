@@ -75,7 +75,9 @@ final class AtomicAppend {
             .thenApply(
                 reply -> reply.changed() ? Optional.of(reply.status().id()) : Optional.empty());
     return Steps.recover(
-            begun, Set.of(Failure.Kind.PRECONDITION_FAILED), () -> completedFuture(Optional.empty()))
+            begun,
+            Set.of(Failure.Kind.PRECONDITION_FAILED),
+            () -> completedFuture(Optional.empty()))
         .exceptionallyCompose(AtomicAppend::nothingAppended)
         .thenCompose(
             transaction ->
@@ -121,7 +123,8 @@ final class AtomicAppend {
                     ? completedFuture(reply)
                     : Steps.forEach(
                             IntStream.range(0, parts.size()).boxed().toList(),
-                            i -> stage(reply.status().parts().get(i).staged(), parts.get(i).bytes()))
+                            i ->
+                                stage(reply.status().parts().get(i).staged(), parts.get(i).bytes()))
                         .thenCompose(
                             staged ->
                                 step(
@@ -143,7 +146,9 @@ final class AtomicAppend {
                     .whenComplete((done, thrown) -> session.close(appender)));
   }
 
-  /** Decides a transaction after a failed step. The first decision is final, and may be a commit. */
+  /**
+   * Decides a transaction after a failed step. The first decision is final, and may be a commit.
+   */
   private CompletableFuture<MasterReply.Transaction> abort(long transaction, Throwable cause) {
     Failure failure = OperationFailed.failureOf(cause);
     return step(id -> new TransactionChange.AbortTransaction(id, transaction))
@@ -156,7 +161,7 @@ final class AtomicAppend {
                         + failure.message()))
         .thenCompose(
             reply ->
-                reply.status().state() == State.COMMITTED || reply.status().state() == State.FENCED
+                reply.status().state() != State.ABORTED
                     ? completedFuture(reply)
                     : nothingAppended(cause));
   }

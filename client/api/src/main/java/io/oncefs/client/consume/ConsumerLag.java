@@ -44,6 +44,11 @@ public record ConsumerLag(
   private static final Pattern TRANSACTION_NAME =
       Pattern.compile("(@[^/]+/)?" + CursorFile.NAME_MARK + "[^/]+/-?\\d+-\\d+");
 
+  /** Sends queries to the masters, as {@link ClusterSession#ask} does. */
+  public interface Masters {
+    <R extends MasterReply> CompletableFuture<R> ask(MasterRequest request, Class<R> expected);
+  }
+
   /** Returns the consumer's name. */
   public String name() {
     return CursorPaths.nameOf(cursor);
@@ -59,13 +64,13 @@ public record ConsumerLag(
    * Finds the cursor files of all consumers, which only administrators may do. The last commit of a
    * consumer's transaction name has its cursor file as the first part.
    */
-  public static CompletableFuture<List<String>> findCursors(ClusterSession session) {
+  public static CompletableFuture<List<String>> findCursors(Masters masters) {
     List<String> names = new ArrayList<>();
     String[] next = {""};
     Queue<String> cursors = new ConcurrentLinkedQueue<>();
     return Steps.repeat(
             () ->
-                session
+                masters
                     .ask(new MasterRequest.ListCommits("/", next[0]), MasterReply.Commits.class)
                     .thenApply(
                         page -> {
@@ -81,8 +86,10 @@ public record ConsumerLag(
                 Steps.forEach(
                     names,
                     name ->
-                        session
-                            .ask(new MasterRequest.GetLastCommit(name), MasterReply.Transaction.class)
+                        masters
+                            .ask(
+                                new MasterRequest.GetLastCommit(name),
+                                MasterReply.Transaction.class)
                             .thenAccept(
                                 reply ->
                                     reply.status().parts().stream()
@@ -94,7 +101,8 @@ public record ConsumerLag(
   }
 
   /** Measures consumers one after another. Cursors that are missing or empty are left out. */
-  public static CompletableFuture<List<ConsumerLag>> of(InputContext context, List<String> cursors) {
+  public static CompletableFuture<List<ConsumerLag>> of(
+      InputContext context, List<String> cursors) {
     List<ConsumerLag> all = new ArrayList<>();
     Iterator<String> remaining = cursors.iterator();
     return Steps.repeat(

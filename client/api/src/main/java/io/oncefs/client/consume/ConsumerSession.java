@@ -3,7 +3,6 @@ package io.oncefs.client.consume;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.TransactionStatus;
@@ -31,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * poll reads the cursor again.
  */
 public final class ConsumerSession {
-  /** A checkpoint follows once the changes exceed both this and twice the last checkpoint. */
-  public static final int CHANGE_BYTES_MIN = 128 << 10;
-
   /** An idle process looks for commits of other processes this often. */
   private static final long IDLE_CHECK_NANOS = 2_000_000_000L;
 
@@ -51,7 +47,7 @@ public final class ConsumerSession {
   private final String input;
   private final CursorFile file;
   private final AtomicAppend appends;
-  private final int changeBytesMin;
+  private final CursorSettings settings;
 
   private Cursor.@Nullable Header header;
 
@@ -75,36 +71,24 @@ public final class ConsumerSession {
   private boolean overtaken;
 
   private ConsumerSession(
-      InputContext context,
-      String input,
-      CursorFile file,
-      WriterSettings writerSettings,
-      int changeBytesMin) {
+      InputContext context, String input, CursorFile file, CursorSettings settings) {
     this.context = context;
     this.input = input;
     this.file = file;
-    this.appends = new AtomicAppend(context.session(), writerSettings);
-    this.changeBytesMin = changeBytesMin;
+    this.appends = new AtomicAppend(context.session(), settings.writer());
+    this.settings = settings;
   }
 
-  /**
-   * Opens a consumer, and commits its starting positions if it is new.
-   *
-   * @param changeBytesMin {@link #CHANGE_BYTES_MIN}, or less for frequent checkpoints
-   */
+  /** Opens a consumer, and commits its starting positions if it is new. */
   public static CompletableFuture<ConsumerSession> open(
-      InputContext context,
-      String input,
-      String cursor,
-      WriterSettings writerSettings,
-      int changeBytesMin) {
+      InputContext context, String input, String cursor, CursorSettings settings) {
     if (new InputPath(input).contains(cursor)) {
       return Steps.fail(
           Failure.Kind.INVALID_ARGUMENT,
           "the cursor " + cursor + " would be read as a part of the input " + input);
     }
     return CursorFile.open(context.session(), cursor, true)
-        .thenApply(file -> new ConsumerSession(context, input, file, writerSettings, changeBytesMin))
+        .thenApply(file -> new ConsumerSession(context, input, file, settings))
         .thenCompose(consumer -> consumer.load().thenApply(loaded -> consumer));
   }
 
@@ -119,7 +103,8 @@ public final class ConsumerSession {
         () ->
             inputs != null
                 ? completedFuture(false)
-                : file.load().thenCompose(cursor -> cursor.isEmpty() ? begin() : adopt(cursor.get())));
+                : file.load()
+                    .thenCompose(cursor -> cursor.isEmpty() ? begin() : adopt(cursor.get())));
   }
 
   private CompletableFuture<Boolean> begin() {
@@ -213,7 +198,8 @@ public final class ConsumerSession {
                 return completedFuture(true);
               } else if (!uncommitted && current.hasChanges()) {
                 // Files have come, gone or ended. A caller need not commit an empty poll.
-                return store(current, Map.of(), false).exceptionallyCompose(ConsumerSession::retriable);
+                return store(current, Map.of(), false)
+                    .exceptionallyCompose(ConsumerSession::retriable);
               }
               return waitNanos == 0 || context.clock().nanos() - checkedNanos >= IDLE_CHECK_NANOS
                   ? discardIfOvertaken()
@@ -289,7 +275,8 @@ public final class ConsumerSession {
     byte[] changes = Cursor.changes(positions.takeChanges(), next, millis);
     boolean checkpoint =
         forceCheckpoint
-            || changeBytes + changes.length > Math.max(changeBytesMin, 2 * checkpointBytes);
+            || changeBytes + changes.length
+                > Math.max(settings.changeBytesMin(), 2 * checkpointBytes);
     byte[] record =
         checkpoint ? Cursor.checkpoint(known, positions.positions(), next, millis) : changes;
     if (checkpoint && record.length > CursorFile.CHECKPOINT_BYTES_MAX) {
@@ -343,10 +330,11 @@ public final class ConsumerSession {
   private CompletableFuture<Boolean> trimBefore(TransactionStatus committed) {
     long offset =
         committed.parts().stream()
-            .filter(each -> each.target().equals(file.id()))
-            .mapToLong(TransactionStatus.Part::offset)
-            .findAny()
-            .orElse(0);
+                .filter(each -> each.target().equals(file.id()))
+                .mapToLong(TransactionStatus.Part::offset)
+                .findAny()
+                .orElse(0)
+            - settings.historyBytes();
     return offset > 0 ? file.trim(offset).thenApply(trimmed -> true) : completedFuture(true);
   }
 
@@ -368,7 +356,7 @@ public final class ConsumerSession {
    * @param context its settings are not used
    */
   public static CompletableFuture<Boolean> reset(
-      InputContext context, String cursorPath, WriterSettings writerSettings, Reset reset) {
+      InputContext context, String cursorPath, CursorSettings settings, Reset reset) {
     int[] attemptsLeft = {RESET_ATTEMPTS};
     Function<Boolean, CompletableFuture<Boolean>> again =
         won ->
@@ -384,7 +372,7 @@ public final class ConsumerSession {
                     () ->
                         file.load()
                             .thenCompose(
-                                cursor -> resetOnce(context, file, cursor, writerSettings, reset))
+                                cursor -> resetOnce(context, file, cursor, settings, reset))
                             .thenCompose(again)));
   }
 
@@ -392,7 +380,7 @@ public final class ConsumerSession {
       InputContext shared,
       CursorFile file,
       Optional<Cursor> loaded,
-      WriterSettings writerSettings,
+      CursorSettings settings,
       Reset reset) {
     if (loaded.isEmpty()) {
       return Steps.fail(Failure.Kind.NOT_FOUND, file.path() + " holds no position yet");
@@ -402,8 +390,7 @@ public final class ConsumerSession {
     InputContext context =
         shared.with(ReadSettings.forLookups(cursor.header().framing(), toEnd), shared.onSkip());
     String input = CursorPaths.resolve(file.path(), cursor.header().input());
-    ConsumerSession consumer =
-        new ConsumerSession(context, input, file, writerSettings, CHANGE_BYTES_MIN);
+    ConsumerSession consumer = new ConsumerSession(context, input, file, settings);
     consumer.follow(cursor);
     InputSet current = InputSet.resume(context, input, cursor.positions());
     CompletableFuture<InputSet> moved;

@@ -2,7 +2,6 @@ package io.oncefs.client.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.oncefs.client.consume.Position.Key;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The file is a log. Each commit appends the positions that have changed, so its cost does not
  * depend on the number of files. Now and then a commit appends a checkpoint with all positions, and
- * whatever precedes that can be trimmed. ops/docs/reference/formats.md has the grammar.
+ * a reader needs nothing that precedes it. ops/docs/reference/formats.md has the grammar.
  *
  * @param sequence the number of the last commit
  * @param committedMillis when that was made, by its client's clock
@@ -43,7 +42,7 @@ record Cursor(
   record Header(Framing framing, String stem, String input) {}
 
   /** The positions that one commit sets and drops. */
-  record Changes(List<Position> moved, List<Key> dropped) {}
+  record Changes(List<Position> moved, List<Position.Key> dropped) {}
 
   static byte[] checkpoint(Header header, List<Position> positions, long sequence, long millis) {
     StringBuilder text = new StringBuilder();
@@ -82,7 +81,7 @@ record Cursor(
             .filter(each -> lines[0].equals(MAGIC + VERSION + " " + each.text()))
             .findAny()
             .orElse(null);
-    Map<Key, Position> positions = new LinkedHashMap<>();
+    Map<Position.Key, Position> positions = new LinkedHashMap<>();
     long checkpointBytes = 0;
     long seenBytes = 0;
     try {
@@ -109,11 +108,11 @@ record Cursor(
     }
   }
 
-  private static boolean apply(String line, Map<Key, Position> positions) {
+  private static boolean apply(String line, Map<Position.Key, Position> positions) {
     if (line.startsWith("drop ")) {
       String[] fields = line.split(" ", -1);
       if (fields.length == 3) {
-        positions.remove(Key.parse(fields[1], fields[2]));
+        positions.remove(Position.Key.parse(fields[1], fields[2]));
       }
       return fields.length == 3;
     }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
@@ -26,10 +27,11 @@ final class CursorFile {
   /** The part of a transaction name that marks it as a consumer's. */
   static final String NAME_MARK = "consumer/";
 
-  /** The largest checkpoint. The file holds at most about four times as much. */
-  static final int CHECKPOINT_BYTES_MAX = 32 << 20;
+  /** The largest checkpoint. The changes after one are at most twice as large. */
+  static final int CHECKPOINT_BYTES_MAX = 16 << 20;
 
-  private static final int FILE_BYTES_MAX = 5 * CHECKPOINT_BYTES_MAX;
+  private static final int FIRST_READ_BYTES = 256 << 10;
+  private static final int READ_BYTES_MAX = 4 * CHECKPOINT_BYTES_MAX;
 
   /** Small chunks let a trim free their space soon. */
   private static final FileOptions OPTIONS = new FileOptions(0, 0, 1 << 20);
@@ -106,35 +108,44 @@ final class CursorFile {
                     reader
                         .length()
                         .thenCompose(
-                            length -> {
-                              long first = reader.firstOffset();
-                              if (length == 0) {
-                                return completedFuture(Optional.empty());
-                              } else if (first > length) {
-                                return load();
-                              } else if (first == length || length - first > FILE_BYTES_MAX) {
-                                return damaged();
-                              }
-                              return reader
-                                  .read(first, (int) (length - first), length)
-                                  .thenCompose(
-                                      slices -> parse(InputFile.joined(new byte[0], slices)));
-                            }));
+                            length ->
+                                length == 0
+                                    ? completedFuture(Optional.empty())
+                                    : readEnd(reader, length, FIRST_READ_BYTES)));
     // Another process may have committed a checkpoint and trimmed the file meanwhile.
     return Steps.recover(loaded, Set.of(Failure.Kind.TRIMMED), this::load);
   }
 
-  private CompletableFuture<Optional<Cursor>> parse(byte[] bytes) {
-    Cursor cursor = Cursor.parse(bytes);
-    return cursor == null ? damaged() : completedFuture(Optional.of(cursor));
+  /** Reads ever more of the end of the file, until that includes the last checkpoint. */
+  private CompletableFuture<Optional<Cursor>> readEnd(
+      FileReadSession reader, long length, int bytes) {
+    long first = reader.firstOffset();
+    if (first > length) {
+      return load();
+    } else if (first == length) {
+      return damaged();
+    }
+    long from = Math.max(first, length - bytes);
+    return reader
+        .read(from, (int) (length - from), length)
+        .thenCompose(
+            slices -> {
+              Cursor cursor = Cursor.parse(InputFile.joined(new byte[0], slices));
+              if (cursor != null) {
+                return completedFuture(Optional.of(cursor));
+              }
+              return from == first || bytes >= READ_BYTES_MAX
+                  ? damaged()
+                  : readEnd(reader, length, 4 * bytes);
+            });
   }
 
   private <T> CompletableFuture<T> damaged() {
     return Steps.fail(
         Failure.Kind.INVALID_ARGUMENT,
         path()
-            + " is not the cursor of a consumer, or was changed by something else, or was written"
-            + " by a newer version");
+            + " holds no position of a consumer: it is another kind of file, or was edited, or was"
+            + " written by a newer version");
   }
 
   /** Returns the last committed sequence of the consumer's transactions, or 0. */
@@ -150,8 +161,8 @@ final class CursorFile {
   }
 
   /**
-   * Drops what precedes a checkpoint. A failure is ignored, because the next checkpoint makes up
-   * for it. A trim takes a path, so the current one is looked up first.
+   * Drops what precedes an offset. A failure is ignored, because the next checkpoint makes up for
+   * it. A trim takes a path, so the current one is looked up first.
    */
   CompletableFuture<Boolean> trim(long offset) {
     return session

@@ -371,7 +371,8 @@ final class InputFile {
         .exceptionallyCompose(
             thrown -> {
               release();
-              return Steps.recover(CompletableFuture.failedFuture(thrown), OUTDATED, () -> remeasure(thrown));
+              return Steps.recover(
+                  CompletableFuture.failedFuture(thrown), OUTDATED, () -> remeasure(thrown));
             });
   }
 
@@ -397,7 +398,8 @@ final class InputFile {
     long offset = position.offset();
     advanceTo(record.end());
     if (result.keepsRecords()) {
-      Slice value = Slice.copyOf(buffer, record.valueStart(), record.valueEnd() - record.valueStart());
+      Slice value =
+          Slice.copyOf(buffer, record.valueStart(), record.valueEnd() - record.valueStart());
       result.add(new Delivery(path, offset, value, position));
     }
     return true;

@@ -3,7 +3,6 @@ package io.oncefs.client.consume;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.consume.InputFile.Place;
-import io.oncefs.client.consume.Position.Key;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.file.FileStatus;
@@ -47,12 +46,12 @@ public final class InputSet {
   private final InputPath input;
   private final boolean assigned;
   private final long originNanos;
-  private final Map<Key, InputFile> files = new LinkedHashMap<>();
+  private final Map<Position.Key, InputFile> files = new LinkedHashMap<>();
   private final Deque<InputFile> readable = new ArrayDeque<>();
   private final LookupSchedule schedule = new LookupSchedule();
 
   /** The files whose positions have changed or were dropped since {@link #takeChanges}. */
-  private final Set<Key> changed = new LinkedHashSet<>();
+  private final Set<Position.Key> changed = new LinkedHashSet<>();
 
   private final List<Position> ended = new ArrayList<>();
   private long listingDueNanos;
@@ -122,7 +121,9 @@ public final class InputSet {
     return file;
   }
 
-  /** Reads a file's records that end at or before an offset. Returns false if it is read already. */
+  /**
+   * Reads a file's records that end at or before an offset. Returns false if it is read already.
+   */
   public boolean assign(Position from, long endOffset) {
     if (files.containsKey(from.key())) {
       return false;
@@ -147,7 +148,7 @@ public final class InputSet {
     return file == null ? -1 : file.length();
   }
 
-  /** Returns the last positions of the assigned files that have ended since the last call. */
+  /** Returns the last positions of the files that were dropped since the last call. */
   public List<Position> takeEnded() {
     List<Position> taken = List.copyOf(ended);
     ended.clear();
@@ -167,8 +168,8 @@ public final class InputSet {
   /** Returns the changes since the last call. */
   Cursor.Changes takeChanges() {
     List<Position> moved = new ArrayList<>();
-    List<Key> dropped = new ArrayList<>();
-    for (Key each : changed) {
+    List<Position.Key> dropped = new ArrayList<>();
+    for (Position.Key each : changed) {
       InputFile file = files.get(each);
       if (file == null) {
         dropped.add(each);
@@ -240,7 +241,9 @@ public final class InputSet {
                         () ->
                             Steps.fail(
                                 Failure.Kind.NOT_FOUND,
-                                path + " is not among the files that are read in " + input.path())));
+                                path
+                                    + " is not among the files that are read in "
+                                    + input.path())));
   }
 
   /** One call that collects records. */
@@ -286,7 +289,7 @@ public final class InputSet {
         return listInput();
       } else if (schedule.nextDueNanos() <= horizon) {
         return measure(schedule.takeDue(horizon, Steps.PARALLEL_MAX));
-      } else if (!result.isEmpty() || !ended.isEmpty()) {
+      } else if (!result.isEmpty() || (assigned && !ended.isEmpty())) {
         return completedFuture(false);
       } else if (mustLookAtAll) {
         mustLookAtAll = false;
@@ -342,7 +345,7 @@ public final class InputSet {
     }
   }
 
-  private void markChanged(Key key) {
+  private void markChanged(Position.Key key) {
     if (tracksChanges) {
       changed.add(key);
     }
@@ -353,10 +356,10 @@ public final class InputSet {
     if (file.place() == Place.GONE || (assigned && file.hasEnded() && !failed)) {
       files.remove(file.position().key());
       schedule.forget(file);
-      if (assigned) {
-        ended.add(file.position());
+      if (tracksChanges) {
+        changed.add(file.position().key());
       } else {
-        markChanged(file.position().key());
+        ended.add(file.position());
       }
     } else if (failed || !file.isExamined()) {
       schedule.set(file, LookupSchedule.NOW);
@@ -383,7 +386,7 @@ public final class InputSet {
 
   /** Gives each listed file its position, and schedules the files that have changed or left. */
   private CompletableFuture<Boolean> reconcile(InputPath.Listing listing) {
-    Set<Key> listed = new HashSet<>();
+    Set<Position.Key> listed = new HashSet<>();
     List<FileStatus> unknown = new ArrayList<>();
     for (FileStatus each : listing.files()) {
       listed.add(keyOf(each));
@@ -430,15 +433,18 @@ public final class InputSet {
     return completedFuture(true);
   }
 
-  private Key keyOf(FileStatus file) {
-    return new Key(context.cluster(), file.file().value());
+  private Position.Key keyOf(FileStatus file) {
+    return new Position.Key(context.cluster(), file.file().value());
   }
 
   private void onListed(FileStatus status, FileMatcher matcher) {
     InputFile file = files.get(keyOf(status));
     if (file == null) {
       Position copied = matcher.positionOf(status);
-      file = copied == null ? add(startOf(status)) : Objects.requireNonNull(files.remove(copied.key()));
+      file =
+          copied == null
+              ? add(startOf(status))
+              : Objects.requireNonNull(files.remove(copied.key()));
       files.put(keyOf(status), file);
       markChanged(keyOf(status));
     }

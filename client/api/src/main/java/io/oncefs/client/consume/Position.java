@@ -60,6 +60,11 @@ public record Position(
         key, originalId, newOffset, revisions.at(newOffset).number(), sinceMillis, false, name);
   }
 
+  /** Returns the position at offset 0, which is in revision 0 of every file. */
+  public Position atFileStart() {
+    return at(0, Revisions.NONE);
+  }
+
   Position since(long millis) {
     return new Position(key, originalId, offset, revision, millis, complete, name);
   }
@@ -72,7 +77,9 @@ public record Position(
     return new Position(newKey, originalId, offset, revision, sinceMillis, complete, newName);
   }
 
-  /** Returns whether a file of this length and with these revisions has the bytes that were read. */
+  /**
+   * Returns whether a file of this length and with these revisions has the bytes that were read.
+   */
   boolean isWithin(long length, Revisions revisions) {
     return offset <= length && revisions.at(offset).number() == revision;
   }

@@ -10,6 +10,12 @@ import java.util.Map;
 public final class BrowsePages {
   private BrowsePages() {}
 
+  /** Returns the pages of a master that is starting, and adds the metrics that need a client. */
+  public static Map<String, Page> addTo(MasterView master) {
+    ConsumerMetrics.publish(master);
+    return of(master);
+  }
+
   /** Returns the pages of a master. */
   public static Map<String, Page> of(MasterView master) {
     Map<String, Page> pages = new HashMap<>();

@@ -134,7 +134,7 @@ public final class LocalCluster implements AutoCloseable {
             null,
             "the defaults\n",
             new AdminGuard("", caller -> false),
-            BrowsePages::of,
+            BrowsePages::addTo,
             new ReportedFault(data.getFileName().toString())));
   }
 

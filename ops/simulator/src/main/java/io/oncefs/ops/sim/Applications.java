@@ -51,7 +51,9 @@ final class Applications {
       add(new SharedWriterWorkload(cluster, run, operations));
     }
     consumers =
-        scenario.has(Feature.CONSUMERS) ? add(new ConsumerWorkload(cluster, run, operations)) : null;
+        scenario.has(Feature.CONSUMERS)
+            ? add(new ConsumerWorkload(cluster, run, operations))
+            : null;
     TierWorkload tiers = null;
     if (scenario.has(Feature.TIERS) || scenario.has(Feature.CODES)) {
       tiers = add(new TierWorkload(cluster, run, features, paths));

@@ -44,7 +44,7 @@ record Scenario(
 
   /**
    * With codes, every seventh seed has enough chunkservers for 6+3, and every third has a bucket
-   * too. With consumers, every third seed has a mirror.
+   * too. With consumers, every eleventh seed has a mirror.
    */
   private static Scenario preset(long seed, SimulationPlan plan) {
     Workload workload = plan.workload();
@@ -59,7 +59,7 @@ record Scenario(
         features.add(Feature.TIERS);
       }
     }
-    if (workload == Workload.CONSUME && Math.floorMod(seed + seed / 12, 3L) == 0) {
+    if (workload == Workload.CONSUME && Math.floorMod(seed, 11L) == 0) {
       features.add(Feature.MIRROR);
     }
     return new Scenario(

@@ -51,7 +51,7 @@ public final class MasterCommand implements Callable<Integer> {
             settings.daemon().archive().forMaster(settings.master().cluster()),
             settings.render(),
             guard(settings.adminToken()),
-            BrowsePages::of,
+            BrowsePages::addTo,
             new HaltOnFault())) {
       options.say(
           "master "

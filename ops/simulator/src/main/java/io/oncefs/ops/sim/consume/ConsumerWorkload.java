@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim.consume;
 
 import io.oncefs.client.consume.ConsumerSession;
+import io.oncefs.client.consume.CursorSettings;
 import io.oncefs.client.consume.Delivery;
 import io.oncefs.client.consume.Framing;
 import io.oncefs.client.consume.ReadSettings;
@@ -86,7 +87,10 @@ public final class ConsumerWorkload extends ActorWorkload {
             false);
     Clock clock =
         new SimHost(cluster.scheduler, (what, cause) -> run.anomaly(what + ": " + cause)).clock();
-    this.source = new Pipeline("", records, settings, clock, new Losses());
+    // Checkpoints are frequent, and in half of the runs so are trims of the cursor.
+    long history = random.nextBoolean() ? random.nextInt(1_000) : 1 << 20;
+    CursorSettings cursor = new CursorSettings(200, history, SimClient.WRITER_SETTINGS);
+    this.source = new Pipeline("", records, settings, cursor, clock, new Losses());
   }
 
   Pipeline source() {
@@ -146,13 +150,16 @@ public final class ConsumerWorkload extends ActorWorkload {
     return List.of(index == COPIER ? new Copier(this, client) : new Producer(this, client));
   }
 
-  /** Returns whether a failure reports a lost position, and checks that there is a reason for it. */
+  /**
+   * Returns whether a failure reports a lost position, and checks that there is a reason for it.
+   */
   boolean isLoss(Failure failure, boolean promoted) {
     String name = Losses.fileIn(failure.message());
     Optional<Log> log = logs.stream().filter(each -> each.name.equals(name)).findAny();
     boolean justified;
     if (failure.kind() == Failure.Kind.TRIMMED) {
-      justified = log.filter(each -> each.trimmed).isPresent();
+      justified =
+          log.filter(each -> each.trimmed || (promoted && each.truncations > 0)).isPresent();
       hit(CoverageProbe.CONSUMER_TRIMMED);
     } else if (failure.kind() == Failure.Kind.TRUNCATED) {
       justified = promoted ? !name.isEmpty() : log.filter(each -> each.truncations > 0).isPresent();
@@ -186,8 +193,7 @@ public final class ConsumerWorkload extends ActorWorkload {
   /**
    * Runs the consumer until it has caught up. Its last commit fences an abandoned transaction.
    *
-   * @return false if it asks its operator which file is the copy of an input. That needs a rename
-   *     and a coincidence of ids.
+   * @return false if it rightly refuses to continue
    */
   private boolean drain(Pipeline pipeline, ClusterSession session, boolean promoted) {
     ConsumerSession consumer = null;
@@ -200,7 +206,7 @@ public final class ConsumerWorkload extends ActorWorkload {
         }
       } catch (OperationFailed failed) {
         failures++;
-        if (promoted && failed.failure().message().contains("is its copy")) {
+        if (promoted && needsOperator(failed.failure(), pipeline, session)) {
           return false;
         } else if (isLoss(failed.failure(), promoted)) {
           run.await(pipeline.skipLosses(session).handle((done, thrown) -> true), "a reset");
@@ -211,6 +217,16 @@ public final class ConsumerWorkload extends ActorWorkload {
     }
     run.anomaly("the consumer of " + pipeline.input() + " does not catch up");
     return false;
+  }
+
+  /**
+   * A consumer cannot continue on a mirror if its source trimmed the cursor before it was copied,
+   * or if a renamed copy happens to have the id of its original.
+   */
+  private boolean needsOperator(Failure failure, Pipeline copy, ClusterSession session) {
+    return failure.message().contains("is its copy")
+        || (failure.message().contains("holds no position")
+            && new CopyCheck(copy, session, run).status(copy.cursor()).firstOffset() > 0);
   }
 
   private <T> T attempt(CompletableFuture<T> future) throws OperationFailed {
@@ -255,7 +271,9 @@ public final class ConsumerWorkload extends ActorWorkload {
     }
     Set<String> copied = new CopyCheck(source, client.session(), run).run();
     for (Log each : logs) {
-      if (each.deleted && !each.trimmed && each.truncations == 0) {
+      // A file that comes and goes between two listings is never an input.
+      boolean seen = each.acknowledged.stream().anyMatch(copied::contains);
+      if (seen && each.deleted && !each.trimmed && each.truncations == 0) {
         hit(CoverageProbe.CONSUMER_INPUT_DELETED);
         if (!copied.containsAll(each.acknowledged) && !source.losses().wasRemoved(each.name)) {
           run.anomaly("records of the deleted " + each.name + " were skipped silently");
@@ -273,7 +291,7 @@ public final class ConsumerWorkload extends ActorWorkload {
     if (beganAtOldLevel) {
       return;
     }
-    Pipeline copy = new Pipeline(root, records, source.settings(), source.clock(), source.losses().copy());
+    Pipeline copy = source.onMirror(root);
     CopyCheck check = new CopyCheck(copy, client.session(), run);
     if (random.nextBoolean() && !drain(copy, client.session(), true)) {
       return;

@@ -79,7 +79,13 @@ final class CopyCheck {
     for (int at = 0; at + size <= content.length; at += size) {
       String label = pipeline.records().labelAt(content, at);
       Copied expected = new Copied(file.originalId(), file.firstOffset() + at, label);
-      require(all.contains(expected) != name.isEmpty(), expected + " of " + file.path() + " was " + (name.isEmpty() ? "not ignored" : "not copied"));
+      require(
+          all.contains(expected) != name.isEmpty(),
+          expected
+              + " of "
+              + file.path()
+              + " was "
+              + (name.isEmpty() ? "not ignored" : "not copied"));
       present.add(expected);
     }
     // This file is never edited, and its id may also be the original id of a copy.

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.consume.ConsumerSession;
 import io.oncefs.client.consume.CursorPaths;
+import io.oncefs.client.consume.CursorSettings;
 import io.oncefs.client.consume.Delivery;
 import io.oncefs.client.consume.InputContext;
 import io.oncefs.client.consume.ReadSettings;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Slice;
-import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.runtime.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,12 +22,20 @@ import java.util.stream.Collectors;
  *
  * @param root what precedes the paths on this cluster; empty on the source of a mirror
  */
-record Pipeline(String root, Records records, ReadSettings settings, Clock clock, Losses losses) {
-  /** Makes checkpoints, and with them trims of the cursor, frequent. */
-  private static final int CHANGE_BYTES_MIN = 200;
-
+record Pipeline(
+    String root,
+    Records records,
+    ReadSettings settings,
+    CursorSettings cursorSettings,
+    Clock clock,
+    Losses losses) {
   /** Too much for a small transaction. */
   private static final int LARGE_BYTES = 260 << 10;
+
+  /** Returns the same consumer on a promoted mirror at a path. */
+  Pipeline onMirror(String mirrorRoot) {
+    return new Pipeline(mirrorRoot, records, settings, cursorSettings, clock, losses.copy());
+  }
 
   String input() {
     return root + ConsumerWorkload.INPUT;
@@ -43,10 +51,7 @@ record Pipeline(String root, Records records, ReadSettings settings, Clock clock
 
   CompletableFuture<ConsumerSession> open(ClusterSession session) {
     return context(session)
-        .thenCompose(
-            context ->
-                ConsumerSession.open(
-                    context, input(), cursor(), SimClient.WRITER_SETTINGS, CHANGE_BYTES_MIN));
+        .thenCompose(context -> ConsumerSession.open(context, input(), cursor(), cursorSettings));
   }
 
   CompletableFuture<Boolean> skipLosses(ClusterSession session) {
@@ -54,10 +59,7 @@ record Pipeline(String root, Records records, ReadSettings settings, Clock clock
         .thenCompose(
             context ->
                 ConsumerSession.reset(
-                    context,
-                    cursor(),
-                    SimClient.WRITER_SETTINGS,
-                    new ConsumerSession.Reset.PastLosses()));
+                    context, cursor(), cursorSettings, new ConsumerSession.Reset.PastLosses()));
   }
 
   private CompletableFuture<InputContext> context(ClusterSession session) {

@@ -55,7 +55,10 @@ final class Producer extends Actor {
   private CompletableFuture<?> append(Log log) {
     List<String> labels = workload.newLabels(1 + random.nextInt(6));
     return ConsumerWorkload.append(
-            session(), log.file, workload.records.encode(labels), ChunkRequest.AppendRecord.ANY_LENGTH)
+            session(),
+            log.file,
+            workload.records.encode(labels),
+            ChunkRequest.AppendRecord.ANY_LENGTH)
         .thenRun(
             () -> {
               if (!log.deleted) {
@@ -126,7 +129,8 @@ final class Producer extends Actor {
                         length ->
                             change(
                                 edit.at(
-                                    status.path(), Math.max(status.firstOffset(), length - back)))));
+                                    status.path(),
+                                    Math.max(status.firstOffset(), length - back)))));
   }
 
   private CompletableFuture<?> changeEntry(Log log, String path, int choice) {

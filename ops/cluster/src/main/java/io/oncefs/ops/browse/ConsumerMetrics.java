@@ -1,0 +1,160 @@
+package io.oncefs.ops.browse;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.codahale.metrics.Gauge;
+import io.oncefs.client.consume.ConsumerLag;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.ops.http.view.MasterView;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.real.RealHost;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exports how far the named consumers are behind. The leader reads their cursors as a client would,
+ * so a consumer that has stopped is covered too.
+ *
+ * <p>A scrape never waits: it gets the last result, and starts a measurement if that is old. The
+ * metrics have no label for each consumer, because every user may read them.
+ */
+final class ConsumerMetrics {
+  private static final Logger LOG = LoggerFactory.getLogger(ConsumerMetrics.class);
+
+  private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
+
+  /** Measurements take at most about one part in this many of the time. */
+  private static final int PAUSE_FACTOR = 50;
+
+  private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+
+  private final MasterView master;
+
+  /** A defect here must not stop the master. */
+  private final RealHost host =
+      new RealHost((what, cause) -> LOG.error("measuring consumers failed: {}", what, cause));
+
+  private final Clock clock = host.clock();
+
+  private List<ConsumerLag> consumers = List.of();
+  private long measuredMillis;
+  private boolean measuring;
+  private long dueNanos = clock.nanos();
+
+  private ConsumerMetrics(MasterView master) {
+    this.master = master;
+  }
+
+  static void publish(MasterView master) {
+    ConsumerMetrics metrics = new ConsumerMetrics(master);
+    master.metrics().gauge("master.consumers", () -> (Gauge<Map<String, Number>>) metrics::read);
+  }
+
+  private synchronized Map<String, Number> read() {
+    if (!master.log().leaderReady()) {
+      consumers = List.of();
+    } else if (!measuring && clock.nanos() - dueNanos >= 0) {
+      measuring = true;
+      measure();
+    }
+    return Map.of(
+        "known",
+        consumers.size(),
+        "blocked",
+        consumers.stream().filter(each -> !each.problem().isEmpty()).count(),
+        "lag-bytes",
+        greatest(ConsumerLag::lagBytes),
+        "retention-used-ratio",
+        greatest(ConsumerLag::retentionUsed),
+        "stalled-seconds",
+        greatest(
+            each -> each.lagBytes() > 0 ? (measuredMillis - each.committedMillis()) / 1e3 : 0));
+  }
+
+  private double greatest(ToDoubleFunction<ConsumerLag> value) {
+    return consumers.stream().mapToDouble(value).reduce(0, Math::max);
+  }
+
+  private void measure() {
+    long beganNanos = clock.nanos();
+    CallerSession session = new CallerSession(master, caller());
+    EventLoop loop = host.newLoop("oncefs-consumer-metrics");
+    var unused =
+        completedFuture(true)
+            .thenComposeAsync(started -> ConsumerLag.findCursors(direct(session)), loop)
+            .thenComposeAsync(cursors -> lagsOf(session, cursors), loop)
+            .whenCompleteAsync(
+                (lags, thrown) -> {
+                  if (thrown != null) {
+                    LOG.warn("cannot measure the lag of consumers: {}", thrown.getMessage());
+                  } else {
+                    store(lags);
+                  }
+                  pause(beganNanos);
+                  session.close();
+                  loop.close();
+                },
+                loop);
+  }
+
+  private CallContext caller() {
+    return master.authenticator().credentials().connectsWithTls()
+        ? CallContext.of(
+            "oncefs-master", CallContext.Role.ADMIN, List.of(), CallContext.Method.CERTIFICATE)
+        : CallContext.UNAUTHENTICATED;
+  }
+
+  /** Asks this master directly, so that a cluster without consumers needs no client. */
+  private static ConsumerLag.Masters direct(CallerSession session) {
+    return new ConsumerLag.Masters() {
+      @Override
+      public <R extends MasterReply> CompletableFuture<R> ask(
+          MasterRequest request, Class<R> expected) {
+        return session
+            .send(request)
+            .thenCompose(
+                reply ->
+                    expected.isInstance(reply)
+                        ? completedFuture(expected.cast(reply))
+                        : OperationFailed.future(
+                            Failure.of(Failure.Kind.UNAVAILABLE, "the master answered " + reply)));
+      }
+    };
+  }
+
+  private CompletableFuture<List<ConsumerLag>> lagsOf(CallerSession session, List<String> cursors) {
+    if (cursors.isEmpty()) {
+      return completedFuture(List.of());
+    }
+    try {
+      return ConsumerLag.context(session.client(), clock, loss -> {})
+          .thenCompose(context -> ConsumerLag.of(context, cursors));
+    } catch (PageFailure unavailable) {
+      return CompletableFuture.failedFuture(unavailable);
+    }
+  }
+
+  private synchronized void store(List<ConsumerLag> lags) {
+    consumers = lags;
+    measuredMillis = clock.wallMillis();
+  }
+
+  private synchronized void pause(long beganNanos) {
+    long now = clock.nanos();
+    measuring = false;
+    dueNanos =
+        now
+            + Math.min(
+                PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * (now - beganNanos)));
+  }
+}

@@ -247,6 +247,60 @@ tests:
               runbook: ops/docs/monitoring.md#oncefsslowappends
       - {alertname: OnceFSSlowAppends, eval_time: 60m, exp_alerts: []}
 
+  - name: ConsumerStalled
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_consumers_stalled_seconds{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1000x40 0x40
+      - series: 'oncefs_master_consumers_stalled_seconds{cluster="prod",job="oncefs-master",instance="m2"}'
+        values: 0x81
+    alert_rule_test:
+      - {alertname: OnceFSConsumerStalled, eval_time: 5m, exp_alerts: []}
+      - alertname: OnceFSConsumerStalled
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: A consumer has unread bytes and does not commit.
+              runbook: ops/docs/monitoring.md#oncefsconsumerstalled
+      - {alertname: OnceFSConsumerStalled, eval_time: 80m, exp_alerts: []}
+
+  - name: ConsumerNearRetention
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_consumers_retention_used_ratio{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 0.6x40 0.4x40
+      - series: 'oncefs_master_consumers_retention_used_ratio{cluster="prod",job="oncefs-master",instance="m2"}'
+        values: 0x81
+    alert_rule_test:
+      - {alertname: OnceFSConsumerNearRetention, eval_time: 5m, exp_alerts: []}
+      - alertname: OnceFSConsumerNearRetention
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: Retention may soon trim records that a consumer has not read.
+              runbook: ops/docs/monitoring.md#oncefsconsumernearretention
+      - {alertname: OnceFSConsumerNearRetention, eval_time: 80m, exp_alerts: []}
+
+  - name: ConsumerBlocked
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_consumers_blocked{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x40 0x40
+      - series: 'oncefs_master_consumers_blocked{cluster="prod",job="oncefs-master",instance="m2"}'
+        values: 0x81
+    alert_rule_test:
+      - {alertname: OnceFSConsumerBlocked, eval_time: 5m, exp_alerts: []}
+      - alertname: OnceFSConsumerBlocked
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: A consumer has lost its position.
+              runbook: ops/docs/monitoring.md#oncefsconsumerblocked
+      - {alertname: OnceFSConsumerBlocked, eval_time: 80m, exp_alerts: []}
+
   - name: TransactionStuck
     interval: 1m
     input_series:

@@ -109,6 +109,33 @@ groups:
           summary: "More than 1% of the appends take over 500 ms."
           runbook: ops/docs/monitoring.md#oncefsslowappends
 
+      - alert: OnceFSConsumerStalled
+        expr: max by (cluster) (oncefs_master_consumers_stalled_seconds) > 900
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A consumer has unread bytes and does not commit."
+          runbook: ops/docs/monitoring.md#oncefsconsumerstalled
+
+      - alert: OnceFSConsumerNearRetention
+        expr: max by (cluster) (oncefs_master_consumers_retention_used_ratio) > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Retention may soon trim records that a consumer has not read."
+          runbook: ops/docs/monitoring.md#oncefsconsumernearretention
+
+      - alert: OnceFSConsumerBlocked
+        expr: max by (cluster) (oncefs_master_consumers_blocked) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A consumer has lost its position."
+          runbook: ops/docs/monitoring.md#oncefsconsumerblocked
+
       - alert: OnceFSTransactionStuck
         expr: max by (cluster) (oncefs_master_transactions_stuck) > 0
         for: 5m

@@ -20,6 +20,8 @@ import io.oncefs.ops.cli.chunk.ChunkCommand;
 import io.oncefs.ops.cli.chunk.FsckCommand;
 import io.oncefs.ops.cli.command.CommandProvider;
 import io.oncefs.ops.cli.config.ConfigCommand;
+import io.oncefs.ops.cli.consume.ConsumeCommand;
+import io.oncefs.ops.cli.consume.ConsumerCommand;
 import io.oncefs.ops.cli.daemon.ChunkserverCommand;
 import io.oncefs.ops.cli.daemon.FormatCommand;
 import io.oncefs.ops.cli.daemon.GatewayCommand;
@@ -91,6 +93,8 @@ final class Commands {
           HeadCommand.class,
           TailCommand.class,
           WatchCommand.class,
+          ConsumeCommand.class,
+          ConsumerCommand.class,
           PutCommand.class,
           GetCommand.class,
           AppendCommand.class,

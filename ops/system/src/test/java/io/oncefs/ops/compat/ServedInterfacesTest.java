@@ -95,6 +95,7 @@ class ServedInterfacesTest {
     local = Files.writeString(directory.resolve("local"), "line\n").toString();
     run("append /log LOCAL --writer w --sequence 1");
     run("cat /log");
+    run("consume c /log --no-follow --json");
     run("append /deleted LOCAL");
     run("rm /deleted");
     succeed("cluster health");
@@ -281,6 +282,9 @@ class ServedInterfacesTest {
             "writer ls /log",
             "writer show /log w",
             "chunk ls /log",
+            "consumer reset c /log --to-start",
+            "consumer ls /log",
+            "consume c /log --no-follow --json",
             "fsck /",
             "undelete --list",
             "raft status",
@@ -291,7 +295,7 @@ class ServedInterfacesTest {
             "version --servers",
             "feature-level show",
             "config print")) {
-      CommandResult result = succeed(line + " -o json");
+      CommandResult result = succeed(line.endsWith("--json") ? line : line + " -o json");
       try (MappingIterator<JsonNode> documents =
           new ObjectMapper()
               .readerFor(JsonNode.class)

@@ -10,6 +10,7 @@ import io.oncefs.client.FileFinished;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.IsADirectory;
 import io.oncefs.client.LimitExceeded;
+import io.oncefs.client.MalformedRecord;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFsException;
@@ -100,6 +101,7 @@ public final class FailureMapper {
     CODES.put(ReadOnly.class, ExitCode.DENIED);
     CODES.put(QuotaExceeded.class, ExitCode.QUOTA_EXCEEDED);
     CODES.put(InvalidArgument.class, ExitCode.USAGE);
+    CODES.put(MalformedRecord.class, ExitCode.USAGE);
     CODES.put(LimitExceeded.class, ExitCode.USAGE);
     CODES.put(IsADirectory.class, ExitCode.USAGE);
     CODES.put(NotADirectory.class, ExitCode.USAGE);

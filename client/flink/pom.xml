@@ -13,7 +13,7 @@
 
   <artifactId>oncefs-flink</artifactId>
   <name>OnceFS for Flink</name>
-  <description>The Flink file system plugin for oncefs://, as one shaded jar.</description>
+  <description>The Flink file system plugin for oncefs:// and the source of records, as one shaded jar.</description>
 
   <properties>
     <shaded.module.name>io.oncefs.flink</shaded.module.name>
@@ -30,6 +30,12 @@
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-core</artifactId>
+      <version>${flink.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-connector-base</artifactId>
       <version>${flink.version}</version>
       <scope>provided</scope>
     </dependency>

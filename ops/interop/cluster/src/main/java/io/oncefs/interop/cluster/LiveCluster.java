@@ -144,6 +144,17 @@ public final class LiveCluster implements AutoCloseable {
     throw new IOException("no leader in " + status);
   }
 
+  /** Returns the name of the primary of a file's open chunk, for {@link #kill}. */
+  public String primaryOf(String path) throws IOException {
+    try (OnceFs fs = client()) {
+      String address = fs.locations(path, fs.length(path) - 1, 1).get(0).servers().get(0);
+      return chunkservers().stream()
+          .filter(name -> address.endsWith(":" + port(name)))
+          .findAny()
+          .orElseThrow(() -> new IOException("no chunkserver is at " + address));
+    }
+  }
+
   /** Kills a server with SIGKILL, and waits until it is gone. */
   public void kill(String server) throws IOException {
     String noted = Files.readString(directory.resolve("run").resolve(server + ".pid"));

@@ -1,0 +1,112 @@
+package io.oncefs.flink.source;
+
+import io.oncefs.client.ConsumerOptions;
+import io.oncefs.client.RecordFormat;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.flink.api.common.serialization.DeserializationSchema;
+
+/** Builds a {@link OnceFsSource}. By default it follows lines for ever, from the first one on. */
+public final class OnceFsSourceBuilder {
+  private final String masters;
+  private final String path;
+  private final Map<String, String> client = new HashMap<>();
+  private RecordFormat format = RecordFormat.LINES;
+  private int maxRecordBytes = 8 << 20;
+  private boolean bounded;
+  private boolean startAtEnd;
+  private boolean skipLost;
+  private Duration discoveryInterval = Duration.ofSeconds(10);
+
+  OnceFsSourceBuilder(String masters, String path) {
+    if (!path.startsWith("/")) {
+      throw new IllegalArgumentException("the path must begin with a slash; got '" + path + "'");
+    }
+    this.masters = Objects.requireNonNull(masters, "masters");
+    this.path =
+        path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+  }
+
+  /**
+   * Sets {@code oncefs.tls.dir}, {@code oncefs.token} or a key under {@code oncefs.client}. The
+   * value becomes part of the job graph.
+   */
+  public OnceFsSourceBuilder setting(String key, String value) {
+    client.put(key, value);
+    return this;
+  }
+
+  /** Sets the format of the records. */
+  public OnceFsSourceBuilder format(RecordFormat newFormat) {
+    format = Objects.requireNonNull(newFormat, "format");
+    return this;
+  }
+
+  /** See {@link ConsumerOptions#maxRecordBytes}. */
+  public OnceFsSourceBuilder maxRecordBytes(int bytes) {
+    maxRecordBytes = bytes;
+    return this;
+  }
+
+  /** Ends the stream after the complete records that exist when the job first starts. */
+  public OnceFsSourceBuilder bounded() {
+    bounded = true;
+    return this;
+  }
+
+  /** Skips the records that exist when the job first starts. */
+  public OnceFsSourceBuilder startAtEnd() {
+    startAtEnd = true;
+    return this;
+  }
+
+  /** Logs a warning instead of failing the job; see {@link ConsumerOptions#skipLost}. */
+  public OnceFsSourceBuilder skipLost() {
+    skipLost = true;
+    return this;
+  }
+
+  /**
+   * Sets how often an unbounded source lists its input for new files. The default is 10 seconds.
+   */
+  public OnceFsSourceBuilder discoveryInterval(Duration interval) {
+    if (interval.toMillis() < 1) {
+      throw new IllegalArgumentException("the discovery interval must be at least 1 ms");
+    }
+    discoveryInterval = interval;
+    return this;
+  }
+
+  /**
+   * Builds a source of records with their paths and offsets.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  public OnceFsSource<FileRecord> build() {
+    return new OnceFsSource<>(settings(), new RecordDecoder.Whole());
+  }
+
+  /** Builds a source of the records' values, as a schema decodes them. */
+  public <T> OnceFsSource<T> build(DeserializationSchema<T> schema) {
+    return new OnceFsSource<>(settings(), new RecordDecoder.Values<>(schema));
+  }
+
+  private SourceSettings settings() {
+    SourceSettings settings =
+        new SourceSettings(
+            masters,
+            Map.copyOf(client),
+            path,
+            format,
+            maxRecordBytes,
+            bounded,
+            startAtEnd,
+            skipLost,
+            discoveryInterval);
+    // This reports an invalid limit before the job is submitted.
+    var unused = settings.options();
+    return settings;
+  }
+}

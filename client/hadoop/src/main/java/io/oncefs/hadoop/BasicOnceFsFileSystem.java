@@ -1,6 +1,7 @@
 package io.oncefs.hadoop;
 
 import io.oncefs.client.ChunkLocation;
+import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.IsADirectory;
@@ -8,6 +9,7 @@ import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.ReadChannel;
+import io.oncefs.client.RecordInput;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.URI;
@@ -366,6 +368,14 @@ public sealed class BasicOnceFsFileSystem extends FileSystem permits OnceFsFileS
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
     return read(path, (fs, at) -> session().status(at));
+  }
+
+  /**
+   * Returns the records of a file or directory tree, as {@link OnceFs#records} does. They can be
+   * read for as long as the caller keeps this file system open.
+   */
+  public RecordInput records(Path path, ConsumerOptions options) throws IOException {
+    return read(path, (fs, at) -> fs.records(at, options));
   }
 
   @Override

@@ -14,7 +14,7 @@ enum Peer {
   PLAIN("A plain cold read", Work.READ_ENCRYPTED),
   CREATE("A create", Work.TRANSACTION),
   ARCHIVE("OnceFS without an archive", Work.CREATE),
-  KAFKA("Kafka", Work.APPEND_256, Work.TRANSACTION),
+  KAFKA("Kafka", Work.APPEND_256, Work.TRANSACTION, Work.CONSUME_100, Work.CONSUME_500),
   HDFS("HDFS", Work.WRITE, Work.READ_WARM, Work.READ_COLD, Work.STAT, Work.CREATE, Work.SMALL_FILE),
   MINIO("MinIO", Work.PUT_SMALL, Work.GET_SMALL, Work.PUT_LARGE, Work.GET_LARGE),
   /** Comes last, because the kills add a fourth chunkserver. */

@@ -9,6 +9,7 @@ import io.oncefs.client.Transaction;
 import io.oncefs.peers.worker.Appends;
 import io.oncefs.peers.worker.Kills;
 import io.oncefs.peers.worker.Loops;
+import io.oncefs.peers.worker.Pipelines;
 import io.oncefs.peers.worker.Servers;
 import io.oncefs.peers.worker.Side;
 import io.oncefs.peers.worker.Work;
@@ -87,6 +88,8 @@ public final class OnceFsSide implements Side {
       case APPEND_1, APPEND_16, APPEND_256 ->
           Appends.workload(work, new LogFile(path, work == Work.APPEND_1));
       case TRANSACTION -> transactions(path);
+      case CONSUME_100, CONSUME_500 ->
+          Pipelines.workload(new OnceFsPipeline(fs(), path, Pipelines.batchRecords(work)));
       case WRITE ->
           Loops.once(() -> write(path, Work.LARGE_BYTES))
               .withPrepare(() -> delete(path))

@@ -57,6 +57,8 @@ class TableTest {
             "self.append-256",
             "kafka.append-256",
             "kafka.transaction",
+            "kafka.consume-100",
+            "kafka.consume-500",
             "hdfs.read-cold",
             "self.kill"),
         Row.select(List.of("self.kill", "hdfs.read-cold", "kafka", "self")).stream()

@@ -2,6 +2,7 @@ package io.oncefs.peers.kafka;
 
 import io.oncefs.peers.worker.Appends;
 import io.oncefs.peers.worker.Loops;
+import io.oncefs.peers.worker.Pipelines;
 import io.oncefs.peers.worker.Ports;
 import io.oncefs.peers.worker.Servers;
 import io.oncefs.peers.worker.Side;
@@ -9,6 +10,7 @@ import io.oncefs.peers.worker.Work;
 import io.oncefs.peers.worker.Worker;
 import io.oncefs.peers.worker.Workload;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,12 +22,17 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -94,9 +101,11 @@ public final class KafkaSide implements Side {
 
   @Override
   public Workload open(Work work) throws Exception {
-    return work == Work.TRANSACTION
-        ? transactions()
-        : Appends.workload(work, new Partition(work.name()));
+    return switch (work) {
+      case TRANSACTION -> transactions();
+      case CONSUME_100, CONSUME_500 -> Pipelines.workload(new TransactionalLoop(work));
+      default -> Appends.workload(work, new Partition(work.name()));
+    };
   }
 
   private Workload transactions() throws Exception {
@@ -143,6 +152,103 @@ public final class KafkaSide implements Side {
     servers.stop();
   }
 
+  private long endOffset(TopicPartition partition) throws Exception {
+    return admin()
+        .listOffsets(Map.of(partition, OffsetSpec.latest()))
+        .partitionResult(partition)
+        .get()
+        .offset();
+  }
+
+  /** The loop of Kafka's manual, which sends the consumer's offsets to the transaction. */
+  private final class TransactionalLoop implements Pipelines.Pipeline {
+    private final TopicPartition input;
+    private final TopicPartition output;
+    private final Consumer<byte[], byte[]> consumer;
+    private final Producer<byte[], byte[]> producer;
+
+    TransactionalLoop(Work work) throws Exception {
+      input = new TopicPartition(work.name() + "-in", 0);
+      output = new TopicPartition(work.name() + "-out", 0);
+      createTopic(input.topic(), 1);
+      createTopic(output.topic(), 1);
+      byte[] value = Work.content(Work.RECORD_BYTES);
+      try (Producer<byte[], byte[]> source = producer(Map.of("batch.size", "262144"))) {
+        for (int i = 0; i < Pipelines.INPUT_RECORDS; i++) {
+          var unused = source.send(new ProducerRecord<>(input.topic(), value));
+        }
+      }
+      Work.check("the length of the input", Pipelines.INPUT_RECORDS, endOffset(input));
+      consumer = consumer(work.name(), Pipelines.batchRecords(work));
+      consumer.assign(List.of(input));
+      // The commit flushes the records, so they travel in one batch.
+      producer =
+          producer(
+              Map.of(
+                  "transactional.id", work.name(),
+                  "retry.backoff.ms", "5",
+                  "batch.size", "786432"));
+      producer.initTransactions();
+    }
+
+    private Consumer<byte[], byte[]> consumer(String group, int batchRecords) {
+      return new KafkaConsumer<>(
+          Map.of(
+              "bootstrap.servers",
+              brokers,
+              "group.id",
+              group,
+              "enable.auto.commit",
+              false,
+              "isolation.level",
+              "read_committed",
+              "max.poll.records",
+              batchRecords,
+              "max.partition.fetch.bytes",
+              8 << 20),
+          new ByteArrayDeserializer(),
+          new ByteArrayDeserializer());
+    }
+
+    @Override
+    public void rewind() {
+      consumer.seek(input, 0);
+    }
+
+    @Override
+    public int copyBatch() {
+      ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofSeconds(1));
+      if (!records.isEmpty()) {
+        producer.beginTransaction();
+        for (ConsumerRecord<byte[], byte[]> each : records) {
+          // The commit throws if a send failed.
+          var unused =
+              producer.send(
+                  new ProducerRecord<>(output.topic(), Pipelines.transform(each.value())));
+        }
+        producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+        producer.commitTransaction();
+      }
+      return records.count();
+    }
+
+    /** Offsets also count the markers of transactions, so the output is read. */
+    @Override
+    public long delete() throws Exception {
+      producer.close();
+      long end = endOffset(output);
+      consumer.assign(List.of(output));
+      consumer.seek(output, 0);
+      long records = 0;
+      while (consumer.position(output) < end) {
+        records += consumer.poll(Duration.ofSeconds(1)).count();
+      }
+      consumer.close();
+      admin().deleteTopics(List.of(input.topic(), output.topic())).all().get();
+      return records;
+    }
+  }
+
   private final class Partition implements Appends.Log {
     private final String topic;
     // Lingering would gain nothing, because only an acknowledgement causes the next append.
@@ -173,13 +279,7 @@ public final class KafkaSide implements Side {
     @Override
     public long delete() throws Exception {
       producer.close();
-      TopicPartition partition = new TopicPartition(topic, 0);
-      long records =
-          admin()
-              .listOffsets(Map.of(partition, OffsetSpec.latest()))
-              .partitionResult(partition)
-              .get()
-              .offset();
+      long records = endOffset(new TopicPartition(topic, 0));
       admin().deleteTopics(List.of(topic)).all().get();
       return records;
     }

@@ -8,6 +8,8 @@ public enum Work {
   APPEND_16("Append 1 KiB, x16", Unit.OPERATIONS),
   APPEND_256("Append 1 KiB, x256", Unit.OPERATIONS),
   TRANSACTION("Transaction, 1 KiB to each of two files, x16", Unit.OPERATIONS),
+  CONSUME_100("Consume, transform and produce 1 KiB, 100 in each commit", Unit.OPERATIONS),
+  CONSUME_500("Consume, transform and produce 1 KiB, 500 in each commit", Unit.OPERATIONS),
   WRITE("Write 512 MiB", Unit.BYTES),
   READ_WARM("Read 2 GiB, warm", Unit.BYTES),
   READ_COLD("Read 2 GiB, cold", Unit.BYTES),

@@ -34,7 +34,12 @@ class ManualIT {
     installed = new Installation();
     firstPort = new Ports().freeRange(19);
     for (String page :
-        List.of("README.md", "ops/docs/java.md", "ops/docs/files.md", "ops/docs/cli.md")) {
+        List.of(
+            "README.md",
+            "ops/docs/java.md",
+            "ops/docs/files.md",
+            "ops/docs/cli.md",
+            "ops/docs/consumers.md")) {
       Matcher block = BLOCK.matcher(Files.readString(installed.directory().resolve(page)));
       while (block.find()) {
         if (block.group(1).equals("java")) {

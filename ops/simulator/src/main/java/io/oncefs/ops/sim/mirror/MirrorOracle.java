@@ -243,11 +243,14 @@ final class MirrorOracle {
     List<FileId> late = index.late(id, Integer.MAX_VALUE);
     hitIf(!late.isEmpty(), CoverageProbe.MIRROR_LATE);
     if (isListing() || !late.isEmpty()) {
+      List<String> incomplete =
+          new IncompleteCopies(rows).describe(Objects.requireNonNull(mirror), Integer.MAX_VALUE);
       expected.forEach(
           (file, path) -> {
-            if (new IncompleteCopies(rows)
-                    .refusalToLookUp(new FileTree(rows).walk(new FilePath(targetRoot + path)))
-                != null) {
+            if (incomplete.stream().anyMatch((targetRoot + path)::startsWith)
+                && new IncompleteCopies(rows)
+                        .refusalToLookUp(new FileTree(rows).walk(new FilePath(targetRoot + path)))
+                    != null) {
               unreadable.add(file);
             }
           });

@@ -101,9 +101,10 @@ final class TreeComparison {
 
   /** Appends do not excuse a difference of properties. */
   private static boolean hasChanged(@Nullable Entry before, @Nullable Entry now, Kind kind) {
-    return kind == Kind.PROPERTIES && before != null && now != null
-        ? !before.properties().equals(now.properties()) || before.info().id() != now.info().id()
-        : !Objects.equals(before, now);
+    if (kind != Kind.PROPERTIES || before == null || now == null) {
+      return !Objects.equals(before, now);
+    }
+    return !before.properties().equals(now.properties()) || before.info().id() != now.info().id();
   }
 
   private String copyOf(String path) {

@@ -113,6 +113,15 @@ final class SampleMirrorMessages {
                 "/bucket", true, "cors", List.of(STATE.permission()), STATE.attributes()),
             new SwitchStep.Freeze(PEER),
             new SwitchStep.Thaw(),
+            new MirrorStep.PlaceFile(
+                FILE, "/g", STATE.with(new EntryState.Extras(null, null, null, null)), false),
+            new MirrorStep.PlaceFile(
+                FILE,
+                "/h",
+                STATE.with(
+                    new EntryState.Extras(
+                        null, null, new EntryState.InSnapshot(null, "", 0, null), null)),
+                false),
             new SwitchStep.Adopt(FILE, new FileId(43), 44, 45),
             new SwitchStep.HandOver(POSITION),
             new SwitchStep.Follow(),

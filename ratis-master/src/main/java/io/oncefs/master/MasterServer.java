@@ -27,6 +27,7 @@ import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.rpc.MasterService;
+import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;
@@ -282,6 +283,11 @@ public final class MasterServer implements AutoCloseable {
 
   public ArchiveStatus archiveStatus() {
     return node.archiveStatus();
+  }
+
+  /** See {@link MasterNode#retentionUserOrOwner}. */
+  public @Nullable User retentionUserOrOwner(String path) {
+    return node.retentionUserOrOwner(path);
   }
 
   /** See {@link MasterNode#salvagedFiles}. */

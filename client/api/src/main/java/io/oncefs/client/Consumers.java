@@ -143,15 +143,17 @@ public final class Consumers {
    * Moves a consumer to the first readable offset of every file.
    *
    * @param cursor see {@link #cursorOf}
+   * @param input the file or directory that it reads
+   * @throws InvalidArgument if the cursor is that of another input
    * @throws NotFound if the consumer does not exist
    */
-  public void resetToStart(String cursor) throws OnceFsException {
-    reset(cursor, new Reset.ToEdge(false));
+  public void resetToStart(String cursor, String input) throws OnceFsException {
+    reset(cursor, input, new Reset.ToEdge(false));
   }
 
   /** Moves a consumer past the existing records of every file. See {@link #resetToStart}. */
-  public void resetToEnd(String cursor) throws OnceFsException {
-    reset(cursor, new Reset.ToEdge(true));
+  public void resetToEnd(String cursor, String input) throws OnceFsException {
+    reset(cursor, input, new Reset.ToEdge(true));
   }
 
   /**
@@ -160,8 +162,9 @@ public final class Consumers {
    * @throws InvalidArgument if the offset is neither readable nor the end of the file
    * @throws NotFound if the consumer does not exist, or does not read the file
    */
-  public void resetToOffset(String cursor, String file, long offset) throws OnceFsException {
-    reset(cursor, new Reset.ToOffset(file, offset));
+  public void resetToOffset(String cursor, String input, String file, long offset)
+      throws OnceFsException {
+    reset(cursor, input, new Reset.ToOffset(file, offset));
   }
 
   /**
@@ -170,15 +173,16 @@ public final class Consumers {
    * @return a description of each loss
    * @throws NotFound if the consumer does not exist
    */
-  public List<String> skipLost(String cursor) throws OnceFsException {
-    return reset(cursor, new Reset.PastLosses());
+  public List<String> skipLost(String cursor, String input) throws OnceFsException {
+    return reset(cursor, input, new Reset.PastLosses());
   }
 
-  private List<String> reset(String cursor, Reset reset) throws OnceFsException {
+  private List<String> reset(String cursor, String input, Reset reset) throws OnceFsException {
     List<String> losses = Collections.synchronizedList(new ArrayList<>());
     InputContext context = ExceptionMapper.await(ConsumerLag.context(session, clock, losses::add));
     ExceptionMapper.await(
-        ConsumerSession.reset(context, TextChecks.path(cursor), cursorSettings, reset));
+        ConsumerSession.reset(
+            context, TextChecks.path(cursor), TextChecks.path(input), cursorSettings, reset));
     return losses.stream().distinct().sorted().toList();
   }
 }

@@ -141,6 +141,25 @@ public final class RecordConsumer {
     session.rollBack();
   }
 
+  /**
+   * Limits the consumer to the records that exist at its next poll, so that a batch job ends
+   * although its input keeps growing. A commit that loses or fails moves that limit to the then
+   * present end.
+   */
+  public void stopAtEnd() throws ClientClosed {
+    calls.requireUsable();
+    session.stopAtEnd();
+  }
+
+  /**
+   * Returns the paths of the files that were read as far as possible, and that end within a record.
+   * An uploaded file without a final newline is one, until it is finished.
+   */
+  public List<String> incompleteFiles() throws ClientClosed {
+    calls.requireUsable();
+    return session.incompleteFiles();
+  }
+
   private void discardOutputs() {
     outputs.clear();
     outputBytes = 0;

@@ -11,7 +11,10 @@ import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.Counts;
+import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
@@ -23,6 +26,7 @@ import io.oncefs.master.leader.salvage.SalvageStatus;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LeadershipListener;
 import io.oncefs.master.log.PeerStatus;
+import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.policy.Liveness;
@@ -44,6 +48,8 @@ import io.oncefs.runtime.Host;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -427,6 +433,28 @@ public final class MasterNode implements MasterService, AutoCloseable {
   /** Returns the current state of the archive. Thread-safe and non-blocking. */
   public ArchiveStatus archiveStatus() {
     return archiver == null ? ArchiveStatus.NONE : archiver.status();
+  }
+
+  /**
+   * Returns the user who has set the retention of a file, with that user's groups; otherwise its
+   * owner without groups. Returns null if the file is missing.
+   */
+  public @Nullable User retentionUserOrOwner(String path) {
+    return views
+        .read(
+            rows ->
+                Optional.ofNullable(new FileTree(rows).walk(new FilePath(path)).found())
+                    .map(
+                        file ->
+                            Objects.requireNonNullElseGet(
+                                rows.rows(NamespaceTables.RETENTION_USERS).get(file.id()),
+                                () ->
+                                    new User(
+                                        new PermissionIndex(rows).of(file).owner(),
+                                        List.of(),
+                                        false,
+                                        false))))
+        .orElse(null);
   }
 
   /** Returns a page of the files that the salvage after a restore has changed or made. */

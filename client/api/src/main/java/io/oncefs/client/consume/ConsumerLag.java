@@ -2,6 +2,7 @@ package io.oncefs.client.consume;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.MasterReply;
@@ -120,7 +121,8 @@ public record ConsumerLag(
 
   private static CompletableFuture<Optional<ConsumerLag>> of(InputContext context, String path) {
     return Steps.recover(
-            CursorFile.open(context.session(), path, false).thenCompose(CursorFile::load),
+            CursorFile.open(context.session(), path, false)
+                .thenCompose(file -> file.limitedTo(context.bytesMax()).load()),
             InputPath.ABSENT,
             () -> completedFuture(Optional.empty()))
         .thenCompose(
@@ -128,12 +130,16 @@ public record ConsumerLag(
                 cursor.isEmpty()
                     ? completedFuture(Optional.<ConsumerLag>empty())
                     : measure(context, path, cursor.get()).thenApply(Optional::of))
-        .exceptionally(thrown -> Optional.of(unknown(path, "", 0, thrown)));
+        .exceptionally(thrown -> Optional.of(unknown(context, path, "", 0, thrown)));
   }
 
-  private static ConsumerLag unknown(String path, String input, long millis, Throwable thrown) {
-    return new ConsumerLag(
-        path, input, 0, -1, 0, millis, OperationFailed.failureOf(thrown).message());
+  /** A consumer that only exceeds the limit of this measurement has no problem. */
+  private static ConsumerLag unknown(
+      InputContext context, String path, String input, long millis, Throwable thrown) {
+    Failure failure = OperationFailed.failureOf(thrown);
+    boolean tooLarge =
+        failure.kind() == Failure.Kind.LIMIT_EXCEEDED && context.bytesMax() != Long.MAX_VALUE;
+    return new ConsumerLag(path, input, 0, -1, 0, millis, tooLarge ? "" : failure.message());
   }
 
   private static CompletableFuture<ConsumerLag> measure(
@@ -164,7 +170,7 @@ public record ConsumerLag(
                         .min(Comparator.naturalOrder())
                         .map(loss -> loss.substring(0, loss.lastIndexOf("; ")))
                         .orElse("")))
-        .exceptionally(thrown -> unknown(path, input, cursor.committedMillis(), thrown));
+        .exceptionally(thrown -> unknown(context, path, input, cursor.committedMillis(), thrown));
   }
 
   private static long lagOf(InputFile file) {

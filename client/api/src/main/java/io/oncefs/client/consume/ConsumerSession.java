@@ -70,6 +70,8 @@ public final class ConsumerSession {
   /** Whether some of those records came from positions that were discarded since. */
   private boolean overtaken;
 
+  private boolean stopsAtEnd;
+
   private ConsumerSession(
       InputContext context, String input, CursorFile file, CursorSettings settings) {
     this.context = context;
@@ -186,8 +188,8 @@ public final class ConsumerSession {
     return load()
         .thenCompose(
             loaded ->
-                Objects.requireNonNull(inputs)
-                    .poll(waitNanos)
+                bounded(Objects.requireNonNull(inputs))
+                    .thenCompose(set -> set.poll(waitNanos))
                     .thenApply(records::addAll)
                     .exceptionallyCompose(this::unlessOvertaken))
         .thenCompose(
@@ -205,6 +207,22 @@ public final class ConsumerSession {
                   ? discardIfOvertaken()
                   : completedFuture(true);
             });
+  }
+
+  private CompletableFuture<InputSet> bounded(InputSet set) {
+    return stopsAtEnd && !set.isStopped()
+        ? set.stopAtEnd().thenApply(stopped -> set)
+        : completedFuture(set);
+  }
+
+  /** Limits the further polls to what exists at the next one, or at the first after a rollback. */
+  public void stopAtEnd() {
+    stopsAtEnd = true;
+  }
+
+  /** Returns the paths of the files that end within a record. */
+  public List<String> incompleteFiles() {
+    return inputs == null ? List.of() : inputs.incomplete();
   }
 
   /** A commit without records or outputs can simply be repeated, whatever became of it. */
@@ -356,7 +374,7 @@ public final class ConsumerSession {
    * @param context its settings are not used
    */
   public static CompletableFuture<Boolean> reset(
-      InputContext context, String cursorPath, CursorSettings settings, Reset reset) {
+      InputContext context, String cursorPath, String input, CursorSettings settings, Reset reset) {
     int[] attemptsLeft = {RESET_ATTEMPTS};
     Function<Boolean, CompletableFuture<Boolean>> again =
         won ->
@@ -372,12 +390,13 @@ public final class ConsumerSession {
                     () ->
                         file.load()
                             .thenCompose(
-                                cursor -> resetOnce(context, file, cursor, settings, reset))
+                                cursor -> resetOnce(context, input, file, cursor, settings, reset))
                             .thenCompose(again)));
   }
 
   private static CompletableFuture<Boolean> resetOnce(
       InputContext shared,
+      String input,
       CursorFile file,
       Optional<Cursor> loaded,
       CursorSettings settings,
@@ -389,7 +408,19 @@ public final class ConsumerSession {
     boolean toEnd = reset instanceof Reset.ToEdge edge && edge.end();
     InputContext context =
         shared.with(ReadSettings.forLookups(cursor.header().framing(), toEnd), shared.onSkip());
-    String input = CursorPaths.resolve(file.path(), cursor.header().input());
+    String recorded = CursorPaths.resolve(file.path(), cursor.header().input());
+    if (!recorded.equals(input)) {
+      // The cursor's owner can write any path there, and would learn what the caller can list in
+      // it.
+      return Steps.fail(
+          Failure.Kind.INVALID_ARGUMENT,
+          "the cursor "
+              + file.path()
+              + " is that of a consumer of "
+              + recorded
+              + ", not of "
+              + input);
+    }
     ConsumerSession consumer = new ConsumerSession(context, input, file, settings);
     consumer.follow(cursor);
     InputSet current = InputSet.resume(context, input, cursor.positions());

@@ -32,6 +32,9 @@ record Cursor(
 
   private static final String VERSION = "1";
 
+  /** More than fit a checkpoint. */
+  private static final int POSITIONS_MAX = 1 << 20;
+
   /**
    * What does not change from one commit to the next.
    *
@@ -65,39 +68,37 @@ record Cursor(
 
   /** Returns the state after the last commit, or null if the bytes are not those of a cursor. */
   static @Nullable Cursor parse(byte[] bytes) {
-    String text = new String(bytes, UTF_8);
-    int start = text.lastIndexOf("\n" + MAGIC) + 1;
-    String[] lines = text.substring(start).split("\n", -1);
-    int last = lines.length - 2;
-    if (last < 3
-        || !lines[1].startsWith("name ")
-        || !lines[2].startsWith("input ")
-        || !lines[last].startsWith("commit ")
-        || !lines[last + 1].isEmpty()) {
-      return null;
-    }
+    Lines lines = new Lines(bytes);
+    String magic = lines.next();
     Framing framing =
         Arrays.stream(Framing.values())
-            .filter(each -> lines[0].equals(MAGIC + VERSION + " " + each.text()))
+            .filter(each -> magic.equals(MAGIC + VERSION + " " + each.text()))
             .findAny()
             .orElse(null);
+    String name = lines.next();
+    String input = lines.next();
+    if (framing == null || !name.startsWith("name ") || !input.startsWith("input ")) {
+      return null;
+    }
     Map<Position.Key, Position> positions = new LinkedHashMap<>();
     long checkpointBytes = 0;
     long seenBytes = 0;
+    String line = "";
     try {
-      for (int i = 3; i <= last; i++) {
-        seenBytes += lines[i].length() + 1;
-        if (lines[i].startsWith("commit ")) {
+      while (lines.hasNext()) {
+        line = lines.next();
+        seenBytes += line.length() + 1;
+        if (line.startsWith("commit ")) {
           checkpointBytes = checkpointBytes == 0 ? seenBytes : checkpointBytes;
-        } else if (!apply(lines[i], positions)) {
+        } else if (!apply(line, positions) || positions.size() > POSITIONS_MAX) {
           return null;
         }
       }
-      String[] commit = lines[last].split(" ", -1);
-      return framing == null || commit.length != 3
+      String[] commit = line.split(" ", -1);
+      return !line.startsWith("commit ") || commit.length != 3
           ? null
           : new Cursor(
-              new Header(framing, afterKeyword(lines[1]), afterKeyword(lines[2])),
+              new Header(framing, afterKeyword(name), afterKeyword(input)),
               List.copyOf(positions.values()),
               Long.parseLong(commit[1]),
               Long.parseLong(commit[2]),
@@ -105,6 +106,43 @@ record Cursor(
               seenBytes - checkpointBytes);
     } catch (NumberFormatException malformed) {
       return null;
+    }
+  }
+
+  /**
+   * Reads the lines from the last checkpoint on, one at a time, because anybody's file may be given
+   * as a cursor.
+   */
+  private static final class Lines {
+    private static final int LINE_BYTES_MAX = 16 << 10;
+    private static final byte[] START = ("\n" + MAGIC).getBytes(UTF_8);
+
+    private final byte[] bytes;
+    private int at;
+
+    Lines(byte[] bytes) {
+      this.bytes = bytes;
+      int start = bytes.length - START.length;
+      while (start >= 0
+          && (bytes[start] != '\n'
+              || !Arrays.equals(bytes, start, start + START.length, START, 0, START.length))) {
+        start--;
+      }
+      this.at = Math.max(0, start + 1);
+    }
+
+    boolean hasNext() {
+      return at < bytes.length;
+    }
+
+    /** Returns the empty text for a line that is too long or has no end. */
+    String next() {
+      int start = at;
+      while (hasNext() && bytes[at] != '\n') {
+        at++;
+      }
+      boolean valid = hasNext() && at - start <= LINE_BYTES_MAX;
+      return valid ? new String(bytes, start, at++ - start, UTF_8) : "";
     }
   }
 

@@ -38,8 +38,10 @@ final class CursorFile {
 
   private final ClusterSession session;
   private final FileStatus status;
+  private final int readBytesMax;
 
-  private CursorFile(ClusterSession session, FileStatus status) {
+  private CursorFile(ClusterSession session, FileStatus status, int readBytesMax) {
+    this.readBytesMax = readBytesMax;
     this.session = session;
     this.status = status;
   }
@@ -57,7 +59,12 @@ final class CursorFile {
                     ? Steps.fail(
                         Failure.Kind.IS_A_DIRECTORY,
                         path + " is a directory, and not the cursor of a consumer")
-                    : completedFuture(new CursorFile(session, status)));
+                    : completedFuture(new CursorFile(session, status, READ_BYTES_MAX)));
+  }
+
+  /** Returns this file with a lower limit on what {@link #load} reads. */
+  CursorFile limitedTo(long bytes) {
+    return new CursorFile(session, status, (int) Math.min(readBytesMax, bytes));
   }
 
   String path() {
@@ -136,7 +143,10 @@ final class CursorFile {
               }
               return from == first || bytes >= READ_BYTES_MAX
                   ? damaged()
-                  : readEnd(reader, length, 4 * bytes);
+                  : bytes >= readBytesMax
+                      ? Steps.fail(
+                          Failure.Kind.LIMIT_EXCEEDED, path() + " is too large to be read here")
+                      : readEnd(reader, length, 4 * bytes);
             });
   }
 

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  * @param cluster see {@link Position.Key#cluster}
  * @param secure whether the cluster authenticates this client
  * @param onSkip is told of each loss that the settings allow to skip, possibly by several threads
+ * @param bytesMax about how much memory a cursor or a listing may take
  */
 public record InputContext(
     ClusterSession session,
@@ -23,7 +24,8 @@ public record InputContext(
     long cluster,
     boolean secure,
     ReadSettings settings,
-    Consumer<String> onSkip) {
+    Consumer<String> onSkip,
+    long bytesMax) {
 
   /** Identifies the cluster. Fails below feature level 9, which would hide truncations. */
   public static CompletableFuture<InputContext> open(
@@ -47,7 +49,8 @@ public record InputContext(
                                     hash(master.cluster().id()),
                                     !caller.method().equals("none"),
                                     settings,
-                                    onSkip)));
+                                    onSkip,
+                                    Long.MAX_VALUE)));
   }
 
   private static long hash(Id128 id) {
@@ -55,6 +58,11 @@ public record InputContext(
   }
 
   InputContext with(ReadSettings newSettings, Consumer<String> newOnSkip) {
-    return new InputContext(session, clock, cluster, secure, newSettings, newOnSkip);
+    return new InputContext(session, clock, cluster, secure, newSettings, newOnSkip, bytesMax);
+  }
+
+  /** Returns this context for a process that must not run out of memory, whatever users store. */
+  public InputContext limitedTo(long bytes) {
+    return new InputContext(session, clock, cluster, secure, settings, onSkip, bytes);
   }
 }

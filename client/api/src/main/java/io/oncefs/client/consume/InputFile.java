@@ -134,6 +134,10 @@ final class InputFile {
     return place == Place.GONE || (examined && (position.complete() || length >= bound));
   }
 
+  long bound() {
+    return bound;
+  }
+
   void stopAt(long offset) {
     bound = offset;
   }
@@ -202,7 +206,8 @@ final class InputFile {
         });
   }
 
-  private CompletableFuture<Boolean> locate() {
+  /** Finds the present path and place of a file that was not listed. */
+  CompletableFuture<Boolean> locate() {
     CompletableFuture<Place> found =
         context
             .session()
@@ -281,6 +286,22 @@ final class InputFile {
       if (!skipTo(unchanged, cut)) {
         return OperationFailed.future(cut);
       }
+    }
+    if (bound != Long.MAX_VALUE && length < bound) {
+      Failure cut =
+          Failure.of(
+              Failure.Kind.TRUNCATED,
+              path
+                  + " was to be read up to offset "
+                  + bound
+                  + ", but was truncated to "
+                  + length
+                  + " bytes",
+              length);
+      if (!maySkip(cut, "ending there")) {
+        return OperationFailed.future(cut);
+      }
+      bound = length;
     }
     long first = opened.firstOffset();
     if (first > length) {

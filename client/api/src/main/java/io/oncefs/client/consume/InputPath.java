@@ -23,6 +23,9 @@ import java.util.concurrent.CompletableFuture;
 record InputPath(String path) {
   static final int FILES_MAX = 100_000;
 
+  /** What an entry counts for besides its path. */
+  private static final int ENTRY_BYTES = 128;
+
   static final Set<Failure.Kind> ABSENT =
       Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.NOT_A_DIRECTORY);
 
@@ -55,13 +58,14 @@ record InputPath(String path) {
   }
 
   /** Lists the files. The result is not of one instant, so it may lack a file that is renamed. */
-  CompletableFuture<Listing> list(ClusterSession session) {
-    return session
+  CompletableFuture<Listing> list(InputContext context) {
+    return context
+        .session()
         .ask(new MasterRequest.Stat(path), MasterReply.Status.class)
         .thenCompose(
             root ->
                 root.status().directory()
-                    ? new Walk(session).run()
+                    ? new Walk(context).run()
                     : completedFuture(new Listing(List.of(root.status()), 1)));
   }
 
@@ -72,8 +76,12 @@ record InputPath(String path) {
     private final Map<FileId, FileStatus> files = new LinkedHashMap<>();
     private int requests = 1;
 
-    Walk(ClusterSession session) {
-      this.session = session;
+    /** How many more bytes of paths it may keep. */
+    private long bytesLeft;
+
+    Walk(InputContext context) {
+      this.session = context.session();
+      this.bytesLeft = context.bytesMax();
     }
 
     CompletableFuture<Listing> run() {
@@ -99,6 +107,7 @@ record InputPath(String path) {
         if (isIgnored(name)) {
           continue;
         }
+        bytesLeft -= ENTRY_BYTES + each.path().length();
         if (each.directory()) {
           pages.add(new MasterRequest.ListDirectory(each.path(), "", Limits.PAGE_MAX));
         } else {
@@ -107,6 +116,10 @@ record InputPath(String path) {
       }
       if (!page.complete() && !name.isEmpty()) {
         pages.addFirst(new MasterRequest.ListDirectory(directory, name, Limits.PAGE_MAX));
+      }
+      if (bytesLeft < 0) {
+        return Steps.fail(
+            Failure.Kind.LIMIT_EXCEEDED, path + " has too many files to be listed here");
       }
       return files.size() + pages.size() > FILES_MAX
           ? OperationFailed.future(

@@ -86,7 +86,7 @@ public final class InputSet {
   public static CompletableFuture<InputSet> start(InputContext context, String path) {
     InputSet set = new InputSet(context, path, false);
     return set.input
-        .list(context.session())
+        .list(context)
         .thenCompose(
             listing -> {
               for (FileStatus each : listing.files()) {
@@ -107,7 +107,7 @@ public final class InputSet {
   public static CompletableFuture<List<Position>> list(InputContext context, String path) {
     InputSet set = new InputSet(context, path, false);
     return set.input
-        .list(context.session())
+        .list(context)
         .thenApply(listing -> listing.files().stream().map(set::startOf).toList());
   }
 
@@ -228,11 +228,38 @@ public final class InputSet {
             });
   }
 
+  boolean isStopped() {
+    return stopped;
+  }
+
+  /** Returns the paths of the files that end within a record, as far as they were examined. */
+  List<String> incomplete() {
+    return files.values().stream()
+        .filter(
+            each ->
+                each.isExamined()
+                    && each.position().offset() < each.length()
+                    && each.length() <= each.bound())
+        .map(InputFile::path)
+        .sorted()
+        .toList();
+  }
+
   /** Moves the position of one file. */
   CompletableFuture<Boolean> seek(String path, long offset) {
     return listInput()
         .thenCompose(
             listed ->
+                Steps.forEach(
+                    files.values().stream()
+                        .filter(
+                            each ->
+                                each.place() != Place.LISTED
+                                    && each.position().key().cluster() == context.cluster())
+                        .toList(),
+                    InputFile::locate))
+        .thenCompose(
+            located ->
                 files.values().stream()
                     .filter(each -> each.path().equals(path))
                     .min(Comparator.comparing(InputFile::place))
@@ -378,7 +405,7 @@ public final class InputSet {
     boolean mayBeMissing =
         files.values().stream().limit(1).anyMatch(each -> each.position().name().isEmpty());
     return Steps.recover(
-            input.list(context.session()),
+            input.list(context),
             mayBeMissing ? InputPath.ABSENT : Set.of(),
             () -> completedFuture(new InputPath.Listing(List.of(), 1)))
         .thenCompose(this::reconcile);

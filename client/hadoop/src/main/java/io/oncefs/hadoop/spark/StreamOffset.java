@@ -33,7 +33,7 @@ final class StreamOffset extends Offset {
   }
 
   static StreamOffset parse(String json) {
-    String problem = "the checkpoint has an offset that is not one of this version's oncefs source";
+    String problem = "the checkpoint has an offset that is not one of this version's OnceFS source";
     try {
       JsonNode root = JSON.readTree(json);
       if (root.path("version").asInt() != VERSION || !root.path("files").isArray()) {

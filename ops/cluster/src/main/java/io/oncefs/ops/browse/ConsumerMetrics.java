@@ -10,20 +10,25 @@ import io.oncefs.ops.http.view.MasterView;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.real.RealHost;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Exports how far the named consumers are behind. The leader reads their cursors as a client would,
- * so a consumer that has stopped is covered too.
+ * so a consumer that has stopped is covered too. Users can write anything into their cursors, so it
+ * has only the permissions of each cursor's user, and a limit on memory.
  *
  * <p>A scrape never waits: it gets the last result, and starts a measurement if that is old. The
  * metrics have no label for each consumer, because every user may read them.
@@ -37,6 +42,9 @@ final class ConsumerMetrics {
   private static final int PAUSE_FACTOR = 50;
 
   private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+
+  /** Enough for the cursor and the listing of about 20,000 files. */
+  private static final long MEASURED_BYTES_MAX = 4 << 20;
 
   private final MasterView master;
 
@@ -92,7 +100,7 @@ final class ConsumerMetrics {
     var unused =
         completedFuture(true)
             .thenComposeAsync(started -> ConsumerLag.findCursors(direct(session)), loop)
-            .thenComposeAsync(cursors -> lagsOf(session, cursors), loop)
+            .thenComposeAsync(cursors -> lagsOf(cursors, loop), loop)
             .whenCompleteAsync(
                 (lags, thrown) -> {
                   if (thrown != null) {
@@ -132,13 +140,51 @@ final class ConsumerMetrics {
     };
   }
 
-  private CompletableFuture<List<ConsumerLag>> lagsOf(CallerSession session, List<String> cursors) {
-    if (cursors.isEmpty()) {
-      return completedFuture(List.of());
+  /** Measures the consumers of one user after another. */
+  private CompletableFuture<List<ConsumerLag>> lagsOf(List<String> cursors, EventLoop loop) {
+    Map<Optional<User>, List<String>> byUser =
+        cursors.stream()
+            .collect(
+                Collectors.groupingBy(
+                    each -> Optional.ofNullable(master.retentionUserOrOwner(each))));
+    List<ConsumerLag> all = new ArrayList<>();
+    CompletableFuture<?> measured = completedFuture(true);
+    for (Map.Entry<Optional<User>, List<String>> each : byUser.entrySet()) {
+      if (each.getKey().isPresent()) {
+        measured =
+            measured.thenComposeAsync(
+                earlier ->
+                    lagsOf(each.getKey().get(), each.getValue(), loop).thenAccept(all::addAll),
+                loop);
+      }
     }
+    return measured.thenApply(done -> all);
+  }
+
+  /**
+   * A consumer exempts its cursor from retention, which is how the masters know its user's groups.
+   * An administrator's cursor has no such user, and belongs to nobody or to {@code admin}.
+   */
+  private CompletableFuture<List<ConsumerLag>> lagsOf(
+      User user, List<String> cursors, EventLoop loop) {
+    boolean unrestricted =
+        user.name().isEmpty()
+            || user.name().equals("admin")
+            || !master.authenticator().credentials().connectsWithTls();
+    CallerSession session =
+        new CallerSession(
+            master,
+            unrestricted
+                ? caller()
+                : CallContext.of(
+                    user.name(),
+                    CallContext.Role.CLIENT,
+                    user.groups(),
+                    CallContext.Method.CERTIFICATE));
     try {
       return ConsumerLag.context(session.client(), clock, loss -> {})
-          .thenCompose(context -> ConsumerLag.of(context, cursors));
+          .thenCompose(context -> ConsumerLag.of(context.limitedTo(MEASURED_BYTES_MAX), cursors))
+          .whenCompleteAsync((lags, thrown) -> session.close(), loop);
     } catch (PageFailure unavailable) {
       return CompletableFuture.failedFuture(unavailable);
     }

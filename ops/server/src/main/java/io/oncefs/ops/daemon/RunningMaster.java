@@ -30,6 +30,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.protocol.mirror.MirrorStatus;
+import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.RealHost;
@@ -297,5 +298,10 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   public void close() {
     http.close();
     server.close();
+  }
+
+  @Override
+  public @Nullable User retentionUserOrOwner(String path) {
+    return server.retentionUserOrOwner(path);
   }
 }

@@ -40,7 +40,7 @@ public record Hints(String launcher, String config, String masters) {
   private static final Pattern ASKS_CLUSTER =
       Pattern.compile(
           "(ls|stat|cat|head|tail|put|get|append|mkdir|mv|rm|undelete|du|checksum|touch|fsck|cp|find|df|test"
-              + "|truncate|trim|concat|clone|finish|setrep|(trash|raft|cluster|server|balance|chunk|writer|snapshot|quota|retention|policy|tier|key|attr|txn|mirror)"
+              + "|truncate|trim|concat|clone|finish|setrep|(trash|raft|cluster|server|balance|chunk|writer|snapshot|quota|retention|policy|tier|key|attr|txn|mirror|consumer)"
               + " [a-z]+)( .*)?");
 
   private static final Pattern COMPLETE = Pattern.compile(" (--help|--config|--masters|-m)( |$)");

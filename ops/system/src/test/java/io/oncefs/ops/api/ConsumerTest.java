@@ -193,7 +193,7 @@ class ConsumerTest {
           assertThrows(MalformedRecord.class, () -> poll(consumer)).getMessage());
     }
     CLUSTER.write("/endless", "\nnext\n");
-    fs.consumers().resetToOffset(cursor("/endless"), "/endless", 6 + (12 << 20));
+    fs.consumers().resetToOffset(cursor("/endless"), "/endless", "/endless", 6 + (12 << 20));
     assertEquals(List.of("next"), drain(consumer));
   }
 
@@ -227,7 +227,8 @@ class ConsumerTest {
     assertThrows(Trimmed.class, () -> poll(fs.consumer("c", "/trim")));
     assertEquals(loss, info("/trim").problem());
     assertEquals(
-        List.of(loss + "; continuing at offset 2"), fs.consumers().skipLost(cursor("/trim")));
+        List.of(loss + "; continuing at offset 2"),
+        fs.consumers().skipLost(cursor("/trim"), "/trim"));
     assertEquals(List.of("3"), drain(consumer));
   }
 
@@ -344,13 +345,14 @@ class ConsumerTest {
     RecordConsumer consumer = fs.consumer("c", "/reset", ConsumerOptions.DEFAULT.startAtEnd(true));
     CLUSTER.write("/reset", "ee\n");
     assertEquals(List.of("three"), drain(consumer));
-    fs.consumers().resetToStart(cursor("/reset"));
+    fs.consumers().resetToStart(cursor("/reset"), "/reset");
     assertEquals(List.of("1", "2", "three"), poll(consumer));
-    fs.consumers().resetToEnd(cursor("/reset"));
+    fs.consumers().resetToEnd(cursor("/reset"), "/reset");
     assertFalse(consumer.commit());
     assertEquals(List.of(), poll(consumer));
     assertThrows(
-        InvalidArgument.class, () -> fs.consumers().resetToOffset(cursor("/reset"), "/reset", 11));
+        InvalidArgument.class,
+        () -> fs.consumers().resetToOffset(cursor("/reset"), "/reset", "/reset", 11));
   }
 
   @Test

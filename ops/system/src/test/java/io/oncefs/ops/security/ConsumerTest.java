@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.InputRecord;
+import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.Mirror;
 import io.oncefs.client.MirrorInfo;
 import io.oncefs.client.MirrorOptions;
@@ -65,7 +66,8 @@ class ConsumerTest {
     copy(consumer, "/alice/out");
     assertTrue(read(alice, "/alice/cursors/c").contains("\nname @alice/consumer/c/"));
     assertEquals(Retention.FOREVER, alice.retention("/alice/cursors/c").orElseThrow().retention());
-    assertThrows(PermissionDenied.class, () -> bob.consumers().resetToStart("/alice/cursors/c"));
+    assertThrows(
+        PermissionDenied.class, () -> bob.consumers().resetToStart("/alice/cursors/c", "/logs"));
     assertThrows(PermissionDenied.class, () -> alice.consumers().list());
 
     write(bob, "/logs/a", "22\n");
@@ -75,11 +77,35 @@ class ConsumerTest {
     bob.trim("/logs/a", 5);
     await().atMost(WAIT).until(() -> metric("blocked") == 1);
 
-    EAST.admin.consumers().skipLost("/alice/cursors/c");
+    EAST.admin.consumers().skipLost("/alice/cursors/c", "/logs");
     write(bob, "/logs/a", "3\n");
     bob.delete("/logs/a", false);
     copy(consumer, "/alice/out");
     assertEquals("1 3 ", read(alice, "/alice/out"));
+  }
+
+  @Test
+  void aForgedCursorRevealsNothingAndAHugeOneIsNotLoaded() throws IOException {
+    EAST.give("/mallory", "mallory", mode("755"));
+    EAST.give("/payroll", "dave", mode("700"));
+    write(EAST.user("dave"), "/payroll/layoffs", "secret\n");
+    OnceFs mallory = EAST.user("mallory");
+    write(mallory, "/mallory/in/a", "");
+    mallory.consumer("forged", "/mallory/in");
+    mallory.consumer("huge", "/mallory/in");
+    String forged = "/mallory/in/.consumers/forged";
+    write(mallory, forged, read(mallory, forged).replace("input ..", "input ../../../payroll"));
+    for (int i = 0; i < 5; i++) {
+      write(mallory, "/mallory/in/.consumers/huge", "a\n".repeat(1 << 19));
+    }
+    try {
+      assertThrows(
+          InvalidArgument.class, () -> EAST.admin.consumers().skipLost(forged, "/mallory/in"));
+      await().atMost(WAIT).until(() -> metric("known") >= 2 && metric("blocked") == 1);
+      assertEquals(0, metric("lag-bytes"));
+    } finally {
+      EAST.admin.delete("/mallory", true);
+    }
   }
 
   @Test

@@ -68,7 +68,7 @@ final class CopiedSettings {
     }
     setPolicy(path, row.id(), wanted.policy());
     EntryState.InSnapshot snapshot = wanted.snapshot();
-    if (snapshot != null && !row.isInSnapshot()) {
+    if (snapshot != null) {
       addToSnapshot(row.id(), snapshot);
     }
   }

@@ -15,6 +15,7 @@ import io.oncefs.client.RecordConsumer;
 import io.oncefs.client.RecordFormat;
 import io.oncefs.client.Trimmed;
 import io.oncefs.client.Truncated;
+import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -127,14 +128,29 @@ public final class ConsumeCommand implements Callable<Integer> {
     try (OnceFs fs = cluster.connect()) {
       RecordConsumer consumer = open(fs, options);
       try {
+        if (noFollow) {
+          consumer.stopAtEnd();
+        }
         follow(consumer, recordFormat);
+        for (String each : consumer.incompleteFiles()) {
+          command
+              .commandLine()
+              .getErr()
+              .println(
+                  "warning: the last record of "
+                      + Printable.of(each)
+                      + " is incomplete, and was not printed; if the file is complete, run `oncefs"
+                      + " finish` on it");
+        }
+        command.commandLine().getErr().flush();
       } catch (Trimmed | Truncated | NotFound lost) {
         throw suggesting(lost, "to continue after the loss: " + reset() + " --skip-lost");
       } catch (MalformedRecord malformed) {
         throw suggesting(
             malformed,
             "check --format and --max-record-size, or move past the record with the options --file"
-                + " and --offset; see oncefs consumer reset --help");
+                + " and --offset of `oncefs consumer reset`. If the file has left the input,"
+                + " consume with --skip-lost");
       }
     }
     return 0;
@@ -148,7 +164,10 @@ public final class ConsumeCommand implements Callable<Integer> {
       if (cursors.isSet()) {
         throw refused;
       }
-      throw suggesting(refused, "if you may only read the input, choose a --cursor-dir");
+      throw suggesting(
+          refused,
+          "you must be able to read every directory of the input; if you cannot write the cursor,"
+              + " choose a --cursor-dir");
     }
   }
 

@@ -139,13 +139,13 @@ public final class ConsumerCommand {
       String cursor = consumers.cursorOf(name, path, cursors.options());
       List<String> losses = List.of();
       if (offset != null) {
-        consumers.resetToOffset(cursor, file == null ? path : file, offset);
+        consumers.resetToOffset(cursor, path, file == null ? path : file, offset);
       } else if (toStart) {
-        consumers.resetToStart(cursor);
+        consumers.resetToStart(cursor, path);
       } else if (toEnd) {
-        consumers.resetToEnd(cursor);
+        consumers.resetToEnd(cursor, path);
       } else {
-        losses = consumers.skipLost(cursor);
+        losses = consumers.skipLost(cursor, path);
       }
       losses.forEach(options::say);
       options.confirm(

@@ -48,7 +48,7 @@ final class MirrorProblems {
                   "MIRROR_SWITCHING",
                   mirror,
                   "has been read-only for a switchover for " + mirror.silentMillis() / 1_000 + " s",
-                  "repeat oncefs mirror switchover to complete it, or add --cancel");
+                  "repeat `oncefs mirror switchover` to complete it, or add --cancel");
       case COPYING, FOLLOWING -> behind(mirror);
       case PROMOTED -> null;
     };

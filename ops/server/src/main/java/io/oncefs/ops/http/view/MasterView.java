@@ -15,9 +15,11 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.protocol.mirror.MirrorStatus;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The additional state that a master exposes to its admin pages. */
 public interface MasterView extends NodeView {
@@ -93,4 +95,9 @@ public interface MasterView extends NodeView {
 
   /** Returns a client for other servers' admin ports that has this master's identity. */
   AdminClient adminClient();
+
+  /** See {@link io.oncefs.master.MasterServer#retentionUserOrOwner}. */
+  default @Nullable User retentionUserOrOwner(String path) {
+    return null;
+  }
 }

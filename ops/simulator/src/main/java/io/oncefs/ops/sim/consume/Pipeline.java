@@ -59,7 +59,11 @@ record Pipeline(
         .thenCompose(
             context ->
                 ConsumerSession.reset(
-                    context, cursor(), cursorSettings, new ConsumerSession.Reset.PastLosses()));
+                    context,
+                    cursor(),
+                    input(),
+                    cursorSettings,
+                    new ConsumerSession.Reset.PastLosses()));
   }
 
   private CompletableFuture<InputContext> context(ClusterSession session) {

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.client.ConsumerOptions;
+import io.oncefs.client.RecordConsumer;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -60,5 +63,30 @@ class ConsumeCommandTest {
     exits(2, "consumer reset a /text");
     exits(2, "consumer reset a /text --to-end --to-start");
     exits(2, "consumer reset a /text --offset -1");
+  }
+
+  @Test
+  void namesAnIncompleteRecordAndCanSkipItAfterItsFileHasLeft() throws IOException {
+    String consume = "consume a /csv --no-follow --json";
+    CLUSTER.write("/csv/win", "1,first\r\n2,last");
+    CLUSTER.fs().seal(CLUSTER.fs().stat("/csv/win").id());
+    assertTrue(exits(0, consume).err().contains("the last record of /csv/win is incomplete"));
+
+    CLUSTER.fs().rename("/csv/win", "/done");
+    exits(2, consume);
+    exits(2, "consumer reset a /done --cursor-dir /csv/.consumers --to-end");
+    exits(0, "consumer reset a /csv --file /done --offset 15");
+    assertEquals("", exits(0, consume).err());
+  }
+
+  @Test
+  void aConsumerThatStopsAtTheEndIgnoresLaterRecords() throws IOException {
+    CLUSTER.write("/batch", "1\n2\n3\n");
+    RecordConsumer consumer =
+        CLUSTER.fs().consumer("a", "/batch", ConsumerOptions.DEFAULT.maxPollRecords(3));
+    consumer.stopAtEnd();
+    assertEquals(3, consumer.poll(Duration.ZERO).size());
+    CLUSTER.write("/batch", "4\n");
+    assertEquals(List.of(), consumer.poll(Duration.ZERO));
   }
 }

@@ -23,13 +23,14 @@ final class OnceFsPipeline implements Pipelines.Pipeline {
   private final String directory;
   private final String output;
   private final String cursor;
+  private final String input;
   private final RecordConsumer consumer;
 
   OnceFsPipeline(OnceFs fs, String directory, int batchRecords) throws IOException {
     this.fs = fs;
     this.directory = directory;
     this.output = directory + "/out";
-    String input = directory + "/in";
+    this.input = directory + "/in";
     byte[] frame = framed(Work.content(Work.RECORD_BYTES));
     try (Appender appender = fs.appender(input).open();
         OutputStream out = appender.outputStream()) {
@@ -52,7 +53,7 @@ final class OnceFsPipeline implements Pipelines.Pipeline {
 
   @Override
   public void rewind() throws IOException {
-    fs.consumers().resetToStart(cursor);
+    fs.consumers().resetToStart(cursor, input);
     consumer.rollBack();
   }
 

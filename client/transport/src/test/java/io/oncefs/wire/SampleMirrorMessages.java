@@ -9,7 +9,6 @@ import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -104,7 +103,7 @@ final class SampleMirrorMessages {
             new MirrorStep.Activate(FILE, OPTIONS, COPY_OF),
             new MirrorStep.Inherit(
                 FILE,
-                FileLayout.Truncations.NONE.then(40),
+                List.of(new MirrorStep.Inherit.Truncation(1, 40)),
                 new Revisions(List.of(new Revisions.Entry(1, 40)), true, 41)),
             new MirrorStep.Reuse(FILE, 42),
             new MirrorStep.Postpone(FILE),

@@ -449,7 +449,13 @@ final class FileCopy {
     Revisions inherited = layout.revisions().forCopyOf(source);
     if (link.inherits() && (!edits.isEmpty() || !inherited.equals(revisions))) {
       revisions = inherited;
-      edits.add(new MirrorStep.Inherit(source, cuts, inherited));
+      edits.add(
+          new MirrorStep.Inherit(
+              source,
+              cuts.cuts().stream()
+                  .map(each -> new MirrorStep.Inherit.Truncation(each.number(), each.length()))
+                  .toList(),
+              inherited));
     }
     if (layout.firstOffset() > firstOffset) {
       firstOffset = layout.firstOffset();

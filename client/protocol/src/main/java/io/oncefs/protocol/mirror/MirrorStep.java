@@ -1,7 +1,6 @@
 package io.oncefs.protocol.mirror;
 
 import io.oncefs.common.FileId;
-import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.feed.FeedPosition;
 import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.file.EntryState;
@@ -145,8 +144,15 @@ public sealed interface MirrorStep
    * Gives a copy the truncations and revisions of its source, so that stored offsets and ETags are
    * valid on both sites. It must precede the bytes of each new revision.
    */
-  record Inherit(FileId source, FileLayout.Truncations truncations, Revisions revisions)
-      implements MirrorStep {}
+  record Inherit(FileId source, List<Truncation> truncations, Revisions revisions)
+      implements MirrorStep {
+    public Inherit {
+      truncations = List.copyOf(truncations);
+    }
+
+    /** A truncation with its number, counted from 1, and the length that it has left. */
+    public record Truncation(long number, long length) {}
+  }
 
   /**
    * In a reversed mirror, extends a copy by the bytes that the old tree's file shares with the

@@ -9,6 +9,7 @@ import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.mirror.SourceCluster;
 import io.oncefs.protocol.mirror.SwitchStep;
+import io.oncefs.wire.proto.CutProto;
 import io.oncefs.wire.proto.MirrorProgressProto;
 import io.oncefs.wire.proto.MirrorStepProto;
 import io.oncefs.wire.proto.NamedCommitProto;
@@ -133,7 +134,15 @@ public final class MirrorStepCodec {
     } else if (step instanceof MirrorStep.Inherit inherit) {
       to.setSource(inherit.source().value())
           .getInheritBuilder()
-          .addAllCuts(FileCodec.write(inherit.truncations()))
+          .addAllCuts(
+              inherit.truncations().stream()
+                  .map(
+                      each ->
+                          CutProto.newBuilder()
+                              .setNumber(each.number())
+                              .setLength(each.length())
+                              .build())
+                  .toList())
           .setRevisions(FileCodec.write(inherit.revisions()));
     } else if (step instanceof MirrorStep.Reuse reuse) {
       to.setSource(reuse.source().value()).setReuseLength(reuse.length());
@@ -232,7 +241,9 @@ public final class MirrorStepCodec {
       case INHERIT ->
           new MirrorStep.Inherit(
               source(from),
-              FileCodec.readCuts(from.getInherit().getCutsList()),
+              FileCodec.readCuts(from.getInherit().getCutsList()).cuts().stream()
+                  .map(each -> new MirrorStep.Inherit.Truncation(each.number(), each.length()))
+                  .toList(),
               FileCodec.read(from.getInherit().getRevisions()));
       case REUSE_LENGTH ->
           new MirrorStep.Reuse(

@@ -9,6 +9,7 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.row.FileEdits;
 import io.oncefs.master.model.row.FileRow;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.file.Revisions;
 import io.oncefs.protocol.mirror.MirrorStep;
 
@@ -40,16 +41,16 @@ final class Origins {
    */
   void inherit(FileRow copy, MirrorStep.Inherit step) {
     FileEdits edits = copy.edits();
-    if (step.truncations().count() >= edits.truncations().count()
-        && !step.truncations().equals(edits.truncations())) {
+    FileLayout.Truncations wanted =
+        new FileLayout.Truncations(
+            step.truncations().stream()
+                .map(each -> new FileLayout.Cut(each.number(), each.length()))
+                .toList());
+    if (wanted.count() >= edits.truncations().count() && !wanted.equals(edits.truncations())) {
       namespace.put(
           copy.with(
               new FileEdits(
-                  edits.firstOffset(),
-                  step.truncations(),
-                  edits.pinned(),
-                  edits.borrows(),
-                  edits.access())));
+                  edits.firstOffset(), wanted, edits.pinned(), edits.borrows(), edits.access())));
     }
     store(copy, step.revisions());
   }

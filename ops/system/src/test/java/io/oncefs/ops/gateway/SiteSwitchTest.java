@@ -228,9 +228,9 @@ class SiteSwitchTest {
       EAST.exits(0, "mirror", "promote", "/shop");
       assertEquals(0, process.get(1, TimeUnit.MINUTES).exit());
       String lost = offsetOf(west.send("POST", "/shop/orders", "lost", TEXT));
-      east.send("POST", "/shop/orders", "anew", TEXT);
+      east.send("POST", "/shop/orders", "next", TEXT);
       assertEquals(410, east.get("/shop/orders?offset=" + lost).statusCode());
-      assertEquals("anew", east.get("/shop/orders?offset=" + third).body());
+      assertEquals("next", east.get("/shop/orders?offset=" + third).body());
     } finally {
       background.shutdownNow();
     }

@@ -115,10 +115,14 @@ class SecurityCommandsTest {
       assertTrue(run(4, line).err().contains("needs an administrator's certificate"));
     }
     assertTrue(run(11, "raft status -Doncefs.tls.dir=").err().contains("expects TLS"));
-    assertFalse(
-        CommandResult.run("doctor", "--config", CLUSTER.home.configuration().toString())
-            .out()
-            .contains("admin-http"));
+    // On a busy machine, the doctor asks to be run again.
+    String report;
+    int attempts = 0;
+    do {
+      report =
+          CommandResult.run("doctor", "--config", CLUSTER.home.configuration().toString()).out();
+    } while (report.contains("did not answer in time") && ++attempts < 5);
+    assertFalse(report.contains("admin-http"), report);
   }
 
   @Test

@@ -62,6 +62,11 @@ public final class InputPosition {
     return new InputPosition(position.atFileStart());
   }
 
+  /** Returns whether the file was finished or deleted, and has no record after this position. */
+  public boolean isComplete() {
+    return position.complete();
+  }
+
   Position position() {
     return position;
   }

@@ -70,7 +70,8 @@ public final class RecordReader {
 
   /**
    * Adds a file, wherever it has been moved on this cluster. It ends when the records up to the
-   * offset are read, or when it is finished or deleted and read to its end.
+   * offset are read, or when it is finished and read to its end. A deleted file is read to its end
+   * too. Without a limit, it ends only when it has left the trash, because it may come back.
    *
    * @param endOffset records that end after it are not read; {@link Long#MAX_VALUE} for no limit
    * @throws IllegalStateException if the reader finds its files itself, or reads this one already

@@ -129,9 +129,11 @@ final class InputFile {
     return examined;
   }
 
-  /** Returns whether no further record can be read, as long as the file is not undeleted. */
+  /** Returns whether no further record will be read. A file without a bound may be undeleted. */
   boolean hasEnded() {
-    return place == Place.GONE || (examined && (position.complete() || length >= bound));
+    boolean mayReturn = place == Place.DELETED && !finished && bound == Long.MAX_VALUE;
+    return place == Place.GONE
+        || (examined && !mayReturn && (position.complete() || length >= bound));
   }
 
   long bound() {

@@ -42,6 +42,9 @@ public final class InputSet {
   /** How often to check whether a deleted file that was read to its end has left the trash. */
   private static final long TRASH_PAUSE_NANOS = 600_000 * MILLI;
 
+  /** No listing shows that an assigned file has come back, so it is checked more often. */
+  private static final long ASSIGNED_TRASH_PAUSE_NANOS_PER_FILE = 1_000 * MILLI;
+
   private final InputContext context;
   private final InputPath input;
   private final boolean assigned;
@@ -52,6 +55,9 @@ public final class InputSet {
 
   /** The files whose positions have changed or were dropped since {@link #takeChanges}. */
   private final Set<Position.Key> changed = new LinkedHashSet<>();
+
+  /** The files that were read to their ends, and wait in the trash. */
+  private final Set<InputFile> trashed = new HashSet<>();
 
   private final List<Position> ended = new ArrayList<>();
   private long listingDueNanos;
@@ -380,6 +386,7 @@ public final class InputSet {
 
   /** Decides when a file without measured bytes is looked at again. */
   private void rest(InputFile file, boolean failed) {
+    trashed.remove(file);
     if (file.place() == Place.GONE || (assigned && file.hasEnded() && !failed)) {
       files.remove(file.position().key());
       schedule.forget(file);
@@ -393,10 +400,13 @@ public final class InputSet {
     } else if (stopped) {
       schedule.forget(file);
     } else if (file.position().complete() && file.place() == Place.DELETED) {
-      schedule.set(file, now() + TRASH_PAUSE_NANOS);
+      trashed.add(file);
+      long pause =
+          assigned ? trashed.size() * ASSIGNED_TRASH_PAUSE_NANOS_PER_FILE : TRASH_PAUSE_NANOS;
+      schedule.set(file, now() + Math.min(pause, TRASH_PAUSE_NANOS));
     } else if (file.place() != Place.LISTED
         || (!file.position().complete() && (file.hadOpenTail() || schedule.hasGrown(file)))) {
-      schedule.setAfterPause(file, now(), assigned ? files.size() : openTails);
+      schedule.setAfterPause(file, now(), assigned ? files.size() - trashed.size() : openTails);
     }
   }
 

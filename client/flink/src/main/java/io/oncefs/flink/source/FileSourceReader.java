@@ -1,7 +1,6 @@
 package io.oncefs.flink.source;
 
 import io.oncefs.client.InputPosition;
-import io.oncefs.client.InputRecord;
 import java.util.Map;
 import org.apache.flink.api.connector.source.SourceReaderContext;
 import org.apache.flink.connector.base.source.reader.SingleThreadMultiplexSourceReaderBase;
@@ -10,7 +9,7 @@ import org.apache.flink.connector.base.source.reader.SingleThreadMultiplexSource
 @SuppressWarnings("try") // Flink's close() declares any exception.
 final class FileSourceReader<T>
     extends SingleThreadMultiplexSourceReaderBase<
-        InputRecord, T, FileSplit, FileSourceReader.Progress> {
+        Fetched, T, FileSplit, FileSourceReader.Progress> {
 
   /** The mutable state of a split. */
   static final class Progress {
@@ -26,9 +25,11 @@ final class FileSourceReader<T>
   FileSourceReader(SourceSettings settings, RecordDecoder<T> decoder, SourceReaderContext context) {
     super(
         () -> new FileSplitReader(settings),
-        (record, output, progress) -> {
-          decoder.emit(record, output);
-          progress.position = record.next();
+        (fetched, output, progress) -> {
+          if (fetched.record() != null) {
+            decoder.emit(fetched.record(), output);
+          }
+          progress.position = fetched.next();
         },
         context.getConfiguration(),
         context);

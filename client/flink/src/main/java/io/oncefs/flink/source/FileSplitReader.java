@@ -1,16 +1,17 @@
 package io.oncefs.flink.source;
 
 import io.oncefs.client.InputPosition;
-import io.oncefs.client.InputRecord;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.RecordReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.flink.connector.base.source.reader.RecordsBySplits;
 import org.apache.flink.connector.base.source.reader.RecordsWithSplitIds;
 import org.apache.flink.connector.base.source.reader.splitreader.SplitReader;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Fetches the records of all splits of one subtask. It waits while the cluster is unavailable. */
-final class FileSplitReader implements SplitReader<InputRecord, FileSplit> {
+final class FileSplitReader implements SplitReader<Fetched, FileSplit> {
   private static final Logger LOG = LoggerFactory.getLogger(FileSplitReader.class);
 
   /** A poll cannot be woken up, so it is short. */
@@ -30,6 +31,10 @@ final class FileSplitReader implements SplitReader<InputRecord, FileSplit> {
   private final OnceFs fs;
   private final List<FileSplit> added = new ArrayList<>();
   private final Map<String, Long> endOffsets = new HashMap<>();
+
+  /** The splits that were last reported as complete. */
+  private final Set<String> complete = new HashSet<>();
+
   private @Nullable RecordReader reader;
 
   FileSplitReader(SourceSettings settings) {
@@ -38,13 +43,17 @@ final class FileSplitReader implements SplitReader<InputRecord, FileSplit> {
   }
 
   @Override
-  public RecordsWithSplitIds<InputRecord> fetch() throws OnceFsException {
-    RecordsBySplits.Builder<InputRecord> fetched = new RecordsBySplits.Builder<>();
+  public RecordsWithSplitIds<Fetched> fetch() throws OnceFsException {
+    RecordsBySplits.Builder<Fetched> fetched = new RecordsBySplits.Builder<>();
     try {
       RecordReader current = reader();
-      current.poll(POLL).forEach(each -> fetched.add(each.next().fileKey(), each));
+      current
+          .poll(POLL)
+          .forEach(each -> fetched.add(each.next().fileKey(), new Fetched(each, each.next())));
+      addCompletions(current, fetched);
       for (InputPosition each : current.takeEnded()) {
         warnIfIncomplete(each);
+        complete.remove(each.fileKey());
         fetched.addFinishedSplit(each.fileKey());
       }
     } catch (OnceFsException failed) {
@@ -54,6 +63,20 @@ final class FileSplitReader implements SplitReader<InputRecord, FileSplit> {
       LOG.warn("cannot read {} now: {}", settings.path(), failed.getMessage());
     }
     return fetched.build();
+  }
+
+  /**
+   * Reports the files that were read to their ends in the trash, or have come back from it. A job
+   * that is restored after such a file is gone must know that it has missed nothing.
+   */
+  private void addCompletions(RecordReader current, RecordsBySplits.Builder<Fetched> fetched) {
+    for (InputPosition each : current.positions()) {
+      if (each.isComplete()
+          ? complete.add(each.fileKey())
+          : !complete.isEmpty() && complete.remove(each.fileKey())) {
+        fetched.add(each.fileKey(), new Fetched(null, each));
+      }
+    }
   }
 
   private RecordReader reader() throws OnceFsException {

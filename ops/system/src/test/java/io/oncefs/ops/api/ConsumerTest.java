@@ -268,6 +268,38 @@ class ConsumerTest {
   }
 
   @Test
+  void anAssignedFileIsFollowedUntilItHasLeftTheTrash() throws IOException {
+    fs.append("/returning/a", "1\n".getBytes(UTF_8));
+    RecordInput input = fs.records("/returning", ConsumerOptions.DEFAULT);
+    RecordReader reader = input.reader();
+    reader.assign(input.start().get(0), Long.MAX_VALUE);
+    fs.delete("/returning/a", false);
+    assertEquals("1", reader.poll(Duration.ZERO).get(0).text());
+    assertEquals(List.of(), reader.poll(Duration.ZERO));
+    assertEquals(List.of(), reader.takeEnded());
+    assertTrue(reader.positions().get(0).isComplete());
+
+    fs.undelete("/returning/a");
+    fs.append("/returning/a", "2\n".getBytes(UTF_8));
+    assertEquals("2", reader.poll(Duration.ZERO).get(0).text());
+    fs.delete("/returning/a", false);
+    assertEquals(List.of(), reader.poll(Duration.ZERO));
+    fs.emptyTrash("/returning/a");
+    assertEquals(List.of(), reader.poll(Duration.ZERO));
+    assertEquals(4, reader.takeEnded().get(0).offset());
+  }
+
+  @Test
+  void aRangeWhoseEndWasCutOffIsAnError() throws IOException {
+    fs.append("/shortened/a", "1\n2\n".getBytes(UTF_8));
+    RecordInput input = fs.records("/shortened", ConsumerOptions.DEFAULT);
+    RecordReader reader = input.reader();
+    reader.assign(input.start().get(0), 4);
+    fs.truncate("/shortened/a", 2);
+    assertThrows(Truncated.class, () -> reader.poll(Duration.ZERO));
+  }
+
+  @Test
   void aRotatedFileIsReadToItsEndBesideItsSuccessor() throws IOException {
     CLUSTER.write("/rotate/log", "1\n");
     RecordConsumer consumer = fs.consumer("c", "/rotate/log");

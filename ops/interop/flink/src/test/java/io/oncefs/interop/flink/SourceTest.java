@@ -28,6 +28,7 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.filesystem.bucketassigners.BasePathBucketAssigner;
 import org.apache.flink.streaming.api.functions.sink.filesystem.rollingpolicies.OnCheckpointRollingPolicy;
+import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 import org.apache.flink.test.util.MiniClusterWithClientResource;
 import org.apache.flink.util.ExceptionUtils;
 import org.junit.jupiter.api.AfterEach;
@@ -148,6 +149,23 @@ class SourceTest {
     }
     assertEquals(sorted(expected), sorted(committed(output)));
     assertTrue(PROCESSED.get() < 2 * expected.size(), "the job must resume from its checkpoints");
+  }
+
+  @Test
+  @Tag("full")
+  void aJobReadsAFileThatComesBackFromTheTrash() throws Exception {
+    append("a", 10);
+    DataStream<String> records = describe(Deployment.source(input).build(), 0);
+    records.sinkTo(new DiscardingSink<>());
+    JobClient job = records.getExecutionEnvironment().executeAsync();
+    await().atMost(WAIT).until(() -> PROCESSED.get() == 10);
+    append("a", 10);
+    Deployment.ADMIN.delete(input + "/a", false);
+    await().atMost(WAIT).during(Duration.ofSeconds(2)).until(() -> PROCESSED.get() == 20);
+    Deployment.ADMIN.undelete(input + "/a");
+    append("a", 10);
+    await().atMost(WAIT).until(() -> PROCESSED.get() == 30);
+    job.cancel().get();
   }
 
   private static List<String> committed(Path output) throws IOException {

@@ -432,6 +432,9 @@ public final class ConsumerSession {
     } else {
       moved = InputSet.start(context, input);
     }
-    return moved.thenCompose(positions -> consumer.store(positions, Map.of(), true));
+    return moved.thenCompose(
+        positions ->
+            OwnerAccess.require(context, file.path(), new InputPath(input), positions.files())
+                .thenCompose(allowed -> consumer.store(positions, Map.of(), true)));
   }
 }

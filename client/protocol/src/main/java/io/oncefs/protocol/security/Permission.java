@@ -60,4 +60,13 @@ public record Permission(String owner, String group, int mode) {
         + ", mode "
         + Integer.toOctalString(mode);
   }
+
+  /** Returns whether a user has these bits both within the group and outside it. */
+  public boolean allowsInAnyGroup(String user, int bits) {
+    int granted =
+        owner.equals(user)
+            ? mode >> (2 * CLASS_BITS)
+            : group.isEmpty() ? mode : mode & (mode >> CLASS_BITS);
+    return (granted & bits) == bits;
+  }
 }

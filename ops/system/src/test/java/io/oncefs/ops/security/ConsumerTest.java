@@ -6,10 +6,12 @@ import static io.oncefs.ops.security.SecureCluster.write;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.ConsumerOptions;
+import io.oncefs.client.Consumers;
 import io.oncefs.client.InputRecord;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.Mirror;
@@ -105,6 +107,32 @@ class ConsumerTest {
       assertEquals(0, metric("lag-bytes"));
     } finally {
       EAST.admin.delete("/mallory", true);
+    }
+  }
+
+  @Test
+  void anAdministratorsResetDoesNotRevealThePrivatePartsOfAnInput() throws IOException {
+    EAST.give("/team", "erin", mode("755"));
+    OnceFs erin = EAST.user("erin");
+    write(erin, "/team/a", "1\n");
+    erin.consumer("c", "/team");
+    String cursor = "/team/.consumers/c";
+    EAST.give("/team/private", "dave", mode("750"));
+    write(EAST.user("dave"), "/team/private/layoffs", "secret\n");
+    Consumers consumers = EAST.admin.consumers();
+    try {
+      assertThrows(PermissionDenied.class, () -> consumers.resetToStart(cursor, "/team"));
+      assertThrows(PermissionDenied.class, () -> consumers.resetToEnd(cursor, "/team"));
+      assertThrows(PermissionDenied.class, () -> consumers.skipLost(cursor, "/team"));
+      assertThrows(
+          PermissionDenied.class, () -> consumers.resetToOffset(cursor, "/team", "/team/a", 0));
+      assertFalse(read(erin, cursor).contains("layoffs"));
+
+      EAST.give("/team/private", "dave", mode("755"));
+      consumers.resetToStart(cursor, "/team");
+      assertTrue(read(erin, cursor).contains("layoffs"));
+    } finally {
+      EAST.admin.delete("/team", true);
     }
   }
 

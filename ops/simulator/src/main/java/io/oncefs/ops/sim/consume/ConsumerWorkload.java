@@ -197,6 +197,7 @@ public final class ConsumerWorkload extends ActorWorkload {
    */
   private boolean drain(Pipeline pipeline, ClusterSession session, boolean promoted) {
     ConsumerSession consumer = null;
+    Failure last = null;
     for (int failures = 0; failures < FAILURES_MAX; ) {
       try {
         consumer = consumer != null ? consumer : attempt(pipeline.open(session));
@@ -206,16 +207,19 @@ public final class ConsumerWorkload extends ActorWorkload {
         }
       } catch (OperationFailed failed) {
         failures++;
+        last = failed.failure();
         if (promoted && needsOperator(failed.failure(), pipeline, session)) {
           return false;
         } else if (isLoss(failed.failure(), promoted)) {
           run.await(pipeline.skipLosses(session).handle((done, thrown) -> true), "a reset");
         } else {
           requireCausedByFaults(failed.failure());
+          // The workload of tiers ends the faults of the bucket and the keys only afterwards.
+          cluster.bucket.setFaults(Set.of(), 0);
         }
       }
     }
-    run.anomaly("the consumer of " + pipeline.input() + " does not catch up");
+    run.anomaly("the consumer of " + pipeline.input() + " does not catch up: " + last);
     return false;
   }
 

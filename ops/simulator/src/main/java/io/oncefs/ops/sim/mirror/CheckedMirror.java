@@ -39,6 +39,7 @@ final class CheckedMirror {
   private final SplittableRandom random;
   private final List<SimMirror> processes;
   private boolean promoting;
+  private String refusal = "";
 
   CheckedMirror(
       SimCluster source,
@@ -107,10 +108,16 @@ final class CheckedMirror {
     List<MirrorOracle.Copy> copies = List.copyOf(oracle.copies.values());
     ClusterSession session = operator.session();
     if (promoting) {
-      MirrorStep promote = new MirrorStep.Promote(oracle.phase() == Phase.FOLLOWING);
+      MirrorStep promote =
+          new MirrorStep.Promote(
+              oracle.phase() == Phase.FOLLOWING || oracle.phase() == Phase.PROMOTING);
       var unused =
-          session.change(
-              id -> new MirrorChange(id, root, 0, List.of(promote)), MasterReply.Status.class);
+          session
+              .change(
+                  id -> new MirrorChange(id, root, 0, List.of(promote)), MasterReply.Status.class)
+              .whenComplete(
+                  (done, thrown) ->
+                      refusal = thrown == null ? "" : ": " + OperationFailed.failureOf(thrown));
     } else if (!copies.isEmpty()) {
       tryToAppend(session, copies.get(random.nextInt(copies.size())).row().id());
     }
@@ -197,14 +204,32 @@ final class CheckedMirror {
         () ->
             oracle.phase() == Phase.PROMOTED
                 ? runningProcesses()
-                : List.of("it is " + oracle.phase()));
+                : List.of("it is " + oracle.phase() + refusal));
   }
 
   /** Checks the promoted copy. */
   void check() {
     oracle.checkBytes();
+    liftQuotas();
     oracle.copies.values().forEach(new ResumedWriters(oracle, operator.session(), run)::check);
     oracle.lastSequences().forEach(this::checkAborted);
+  }
+
+  /** The copy has its source's quotas, which may leave no room for the appends of the checks. */
+  private void liftQuotas() {
+    ClusterSession session = operator.session();
+    for (MasterReply.QuotaEntry each :
+        run.await(
+                session.ask(new MasterRequest.ListQuotas(0), MasterReply.Quotas.class),
+                "the quotas")
+            .entries()) {
+      if ((each.path() + "/").startsWith(root + "/")) {
+        run.await(
+            session.change(
+                id -> new FileChange.SetQuota(id, each.path(), null), MasterReply.Status.class),
+            "a quota to be lifted");
+      }
+    }
   }
 
   /** A sequence that the source has aborted must not count as a duplicate, or its data is lost. */

@@ -94,7 +94,7 @@ final class MirrorOracle {
 
   private @Nullable MirrorRow mirror;
 
-  /** Must be created before the first transaction. */
+  /** It does not check the transactions that were decided before it was created. */
   MirrorOracle(
       SimCluster sourceCluster,
       String sourceRoot,
@@ -108,6 +108,10 @@ final class MirrorOracle {
     this.source = new TreeHistory(sourceCluster, sourceRoot);
     this.target = new TreeHistory(targetCluster, targetRoot);
     sourceCluster.read(this::observeSource);
+    sourceCluster
+        .read(rows -> new TransactionIndex(rows).undecided(0))
+        .transactions()
+        .forEach(each -> begun.put(each.id(), each));
     sourceCluster.raft.observer =
         sourceCluster.raft.observer.andThen(
             (command, outcome) -> run.guarded(() -> onSourceEntry(command, outcome)));

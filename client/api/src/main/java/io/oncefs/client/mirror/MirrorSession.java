@@ -102,6 +102,10 @@ final class MirrorSession {
                                   link.sourceCluster),
                               MasterReply.Status.class);
                         }))
+
+        // A new cluster chooses its level with its first change, and a follower may not have known
+        // it.
+        .thenCompose(attached -> link.inherits() ? completedFuture(true) : requireSameLevels())
         .thenCompose(attached -> status())
         .thenCompose(
             status ->
@@ -223,8 +227,11 @@ final class MirrorSession {
    * Ends the session when a feature level was raised, so that the next one copies what that allows.
    */
   private CompletableFuture<Boolean> watchLevels() {
-    return link.pause(LEVEL_POLL_NANOS)
-        .thenCompose(paused -> describeSource())
+    return link.pause(LEVEL_POLL_NANOS).thenCompose(paused -> requireSameLevels());
+  }
+
+  private CompletableFuture<Boolean> requireSameLevels() {
+    return describeSource()
         .thenCompose(
             source ->
                 source.equals(Optional.ofNullable(link.sourceCluster))

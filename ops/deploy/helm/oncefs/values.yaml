@@ -23,6 +23,49 @@ tls:
   # The masters' pods use it to form the quorum, and to replace a master whose volume is lost.
   adminSecret: oncefs-admin
 
+# The account of the masters and chunkservers, for example one that your cloud maps to a role.
+serviceAccount:
+  create: false
+  # Empty: the release's name if the account is created, and otherwise the namespace's default account.
+  name: ""
+  annotations: {}
+
+tiers:
+  # A secret with the file tier-credentials, and with any CA file that it names.
+  secret: ""
+
+# The keys that encrypt cold chunks.
+keys:
+  # A secret with the file image-keys, or with vault-token and optionally vault-ca.crt. It need not exist yet.
+  secret: ""
+  vault:
+    address: ""
+    mount: transit
+    namespace: ""
+    # If true, Vault's certificate is verified with vault-ca.crt.
+    privateCa: false
+
+# The masters' continuous copy of the metadata.
+archive:
+  # s3://BUCKET/PREFIX, or empty for no archive.
+  location: ""
+  # Empty: Amazon S3.
+  endpoint: ""
+  region: us-east-1
+  # A secret with the files archive-key and archive-credentials.
+  secret: oncefs-archive
+
+# The mirrors into this cluster. Remove an entry after its promotion.
+mirrors: []
+# - name: logs
+#   from: east-1:9640,east-2:9640,east-3:9640
+#   source: /logs
+#   target: /logs
+#   # For a secure source, a secret with one of its administrator's identities.
+#   tlsSecret: east-admin
+#   args: [--bandwidth, 50MB/s]
+#   resources: {limits: {memory: 1Gi}}
+
 # If true, two masters, or two chunkservers, never share a node.
 onePerNode: true
 
@@ -38,8 +81,9 @@ master:
   tolerations: []
 
 chunkserver:
-  # Decommission a chunkserver's disks before you lower this.
+  # To lower this, decommission the disks of the last pods, and name those pods in "decommissioned".
   replicas: 3
+  decommissioned: []
   # The number of volumes of each chunkserver. It cannot be changed after the installation.
   disks: 1
   storage: 100Gi

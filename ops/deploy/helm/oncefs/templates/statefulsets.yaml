@@ -10,6 +10,7 @@
 {{- else if $.Values.tls.enabled }}
 {{- $secrets = dict "chunkserver" $.Values.tls.chunkserverSecret }}
 {{- end }}
+{{- $files := include "oncefs.files" (list $ $role) | fromYaml }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -36,6 +37,9 @@ spec:
         prometheus.io/port: {{ add $port 2 | quote }}
         prometheus.io/scheme: {{ lower $scheme }}
     spec:
+      {{- with include "oncefs.serviceAccount" $ }}
+      serviceAccountName: {{ . }}
+      {{- end }}
       automountServiceAccountToken: false
       # Kubernetes would set variables such as ONCEFS_MASTER_PORT.
       enableServiceLinks: false
@@ -83,6 +87,10 @@ spec:
             - name: ONCEFS_TLS_DIR
               value: /etc/oncefs/tls
             {{- end }}
+            {{- range $key, $value := $files.env }}
+            - name: {{ $key }}
+              value: {{ $value | quote }}
+            {{- end }}
             {{- range $key, $value := $.Values.env }}
             - name: {{ $key }}
               value: {{ $value | quote }}
@@ -124,6 +132,11 @@ spec:
               mountPath: /etc/oncefs/tls/{{ $identity }}
               readOnly: true
             {{- end }}
+            {{- range $directory, $_ := $files.secrets }}
+            - name: {{ $directory }}
+              mountPath: /etc/oncefs/{{ $directory }}
+              readOnly: true
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}
@@ -132,6 +145,14 @@ spec:
           secret:
             secretName: {{ required "each identity in tls needs a secret" $secret }}
             defaultMode: 0440
+        {{- end }}
+        {{- range $directory, $secret := $files.secrets }}
+        - name: {{ $directory }}
+          secret:
+            secretName: {{ $secret | quote }}
+            defaultMode: 0440
+            # A server runs without these files, and health reports what it cannot do.
+            optional: true
         {{- end }}
   volumeClaimTemplates:
     {{- range $disks }}

@@ -1,0 +1,80 @@
+{{- range $mirror := .Values.mirrors }}
+{{- $selector := include "oncefs.selector" (list $ (printf "mirror-%s" $mirror.name)) }}
+{{- $args := list "mirror" "run" "--from" $mirror.from }}
+{{- $secrets := dict }}
+{{- if $.Values.tls.enabled }}
+{{- $_ := set $secrets "target" $.Values.tls.adminSecret }}
+{{- end }}
+{{- with $mirror.tlsSecret }}
+{{- $_ := set $secrets "source" . }}
+{{- $args = concat $args (list "--from-tls" "/etc/oncefs/source") }}
+{{- end }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $.Release.Name }}-mirror-{{ $mirror.name }}
+  labels: {{- $selector | nindent 4 }}
+spec:
+  replicas: 1
+  # Two processes of one mirror would keep taking it over from each other.
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels: {{- $selector | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- $selector | nindent 8 }}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      imagePullSecrets: {{ toJson $.Values.image.pullSecrets }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 9640
+        runAsGroup: 9640
+        fsGroup: 9640
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: mirror
+          image: {{ printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.AppVersion | toString) | quote }}
+          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          args: {{ concat $args (toStrings ($mirror.args | default list)) (list $mirror.source $mirror.target) | toJson }}
+          env:
+            - name: ONCEFS_MASTERS
+              value: {{ include "oncefs.masters" $ | quote }}
+            - name: ONCEFS_SUPERVISED
+              value: "1"
+            {{- if $.Values.tls.enabled }}
+            - name: ONCEFS_TLS_DIR
+              value: /etc/oncefs/target
+            {{- end }}
+            {{- range $key, $value := $.Values.env }}
+            - name: {{ $key }}
+              value: {{ $value | quote }}
+            {{- end }}
+          resources: {{ toJson ($mirror.resources | default dict) }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: tmp
+              mountPath: /tmp
+            {{- range $side, $_ := $secrets }}
+            - name: {{ $side }}
+              mountPath: /etc/oncefs/{{ $side }}
+              readOnly: true
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        {{- range $side, $secret := $secrets }}
+        - name: {{ $side }}
+          secret:
+            secretName: {{ $secret | quote }}
+            defaultMode: 0440
+        {{- end }}
+{{- end }}

@@ -33,6 +33,17 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws-sdk.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- The JDK's connections cannot abort an upload over TLS that the store has stopped reading. -->
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>apache5-client</artifactId>

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** An object store on loopback with one bucket, which can be made to fail. */
@@ -55,6 +56,7 @@ final class FakeS3 implements AutoCloseable {
   final Map<String, String> settings = new ConcurrentHashMap<>();
 
   volatile Mode mode = Mode.WORKING;
+  volatile Predicate<String> isValidKey = KEY_ID::equals;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
 
@@ -100,7 +102,7 @@ final class FakeS3 implements AutoCloseable {
         send(call, 200, "<html><body>Sign in</body></html>".getBytes(UTF_8));
       } else if (now == Mode.BROKEN || (now == Mode.FULL && method.equals("PUT"))) {
         refuse(call, 507, "StorageFull", "");
-      } else if (!authorization.contains("Credential=" + KEY_ID + "/")) {
+      } else if (!isValidKey.test(authorization.replaceFirst(".*Credential=([^/]*)/.*", "$1"))) {
         refuse(call, 403, "InvalidAccessKeyId", authorization);
       } else if (!path[1].equals(BUCKET)) {
         refuse(call, 404, "NoSuchBucket", "");

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -98,9 +99,9 @@ class S3BucketClientTest {
 
   /** The SDK treats this property like the variable AWS_ENDPOINT_URL. The test sends no request. */
   @Test
-  void theEnvironmentDoesNotRedirectATier() {
+  void theEnvironmentDoesNotRedirectATier() throws IOException {
     System.setProperty("aws.endpointUrl", store.endpoint());
-    try (S3Client amazon = client.newClient(new Tier("archive", "", "eu-west-1", "cold", "", 1))) {
+    try (S3Client amazon = client.client(new Tier("archive", "", "eu-west-1", "cold", "", 1))) {
       assertEquals(
           "https://cold.s3.eu-west-1.amazonaws.com/key",
           amazon.utilities().getUrl(request -> request.bucket("cold").key("key")).toString());
@@ -186,11 +187,22 @@ class S3BucketClientTest {
   @Test
   @Tag("long")
   @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void anUploadOverTlsTimesOutWhenTheStoreStopsReading() throws Exception {
+  void anUploadToAStoreWithAPrivateCaTimesOutWhenTheStoreStopsReading() throws Exception {
     try (StalledTlsStore stalled = new StalledTlsStore(directory);
         S3BucketClient impatient = client(Duration.ofSeconds(1))) {
       Tier secure = new Tier("archive", stalled.endpoint(), "us-east-1", FakeS3.BUCKET, "", 1);
       BucketClient.Content content = BucketClient.Content.of(Slice.of(new byte[4 << 20]));
+      String untrusted =
+          assertThrows(IOException.class, () -> client.put(secure, "key", content)).getMessage();
+      assertTrue(untrusted.contains("certification path"), untrusted);
+
+      Files.writeString(
+          directory.resolve("ca.crt"),
+          "-----BEGIN CERTIFICATE-----\n"
+              + Base64.getEncoder().encodeToString(stalled.certificate.getEncoded())
+              + "\n-----END CERTIFICATE-----\n");
+      Files.writeString(
+          credentials, FakeS3.credentials("archive", FakeS3.KEY_ID) + "ca_bundle = ca.crt\n");
       String message =
           assertThrows(IOException.class, () -> impatient.put(secure, "key", content)).getMessage();
       assertEquals("an upload timed out", message);

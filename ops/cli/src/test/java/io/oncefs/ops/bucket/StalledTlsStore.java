@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,6 +26,7 @@ final class StalledTlsStore implements AutoCloseable {
 
   private final List<Socket> accepted = new CopyOnWriteArrayList<>();
   private final ServerSocket server;
+  final X509Certificate certificate;
 
   StalledTlsStore(Path directory) throws Exception {
     Path keys = directory.resolve("keys.p12");
@@ -50,13 +52,15 @@ final class StalledTlsStore implements AutoCloseable {
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     managers.init(
         KeyStore.getInstance(keys.toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
+    certificate =
+        (X509Certificate)
+            KeyStore.getInstance(keys.toFile(), PASSWORD.toCharArray()).getCertificate("mykey");
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(managers.getKeyManagers(), null, null);
     server = tls.getServerSocketFactory().createServerSocket();
     server.setReceiveBufferSize(4_096);
     server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    System.setProperty("javax.net.ssl.trustStore", keys.toString());
-    System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
+
     new Thread(this::accept).start();
   }
 
@@ -80,8 +84,7 @@ final class StalledTlsStore implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    System.clearProperty("javax.net.ssl.trustStore");
-    System.clearProperty("javax.net.ssl.trustStorePassword");
+
     server.close();
     for (Socket each : accepted) {
       each.close();

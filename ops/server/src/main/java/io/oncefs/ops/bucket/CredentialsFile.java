@@ -7,10 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -19,18 +22,19 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileProperty;
 
 /**
- * Reads the keys of a tier from a file in the format of AWS's credentials file. No message repeats
- * the file's content, and no other source of credentials is tried.
+ * Reads the keys or the role of a tier from a file in the format of AWS's credentials file. No
+ * message repeats the file's content, and no other source of credentials is tried.
  */
 final class CredentialsFile {
   private static final int BYTES_MAX = 1 << 20;
 
   private static final Pattern USED_LINE =
-      Pattern.compile("\\[.*|aws_(access_key_id|secret_access_key|session_token)\\s*=.*");
+      Pattern.compile(
+          "(?i)(?:export\\s+)?(aws_(?:access_key_id|secret_access_key|session_token)|credential_source|credential_endpoint|(?:aws_)?(?:role_arn|web_identity_token_file|ca_bundle)|addressing_style)\\s*=(.*)");
 
   private CredentialsFile() {}
 
-  static AwsCredentials read(String file, String tier) throws IOException {
+  static TierAccess read(String file, String tier) throws IOException {
     if (file.isEmpty()) {
       throw new IOException("it has no credentials; set oncefs.chunkserver.tier-credentials");
     }
@@ -38,6 +42,65 @@ final class CredentialsFile {
     Function<String, String> property =
         name ->
             section.flatMap(each -> each.property(name)).map(CredentialsFile::unquoted).orElse("");
+    Function<String, IOException> invalid =
+        problem -> new IOException("in section [" + tier + "] of " + file + ", " + problem);
+    TierAccess.Role role = roleOf(property, invalid);
+    Boolean pathStyle =
+        switch (property.apply("addressing_style").toLowerCase(Locale.ROOT)) {
+          case "", "auto" -> null;
+          case "path" -> true;
+          case "virtual" -> false;
+          default -> throw invalid.apply("addressing_style must be path or virtual");
+        };
+    return new TierAccess(
+        role == null ? keysOf(property, file, tier) : null,
+        role,
+        besideFile(file, property.apply("ca_bundle")),
+        pathStyle);
+  }
+
+  private static String besideFile(String file, String path) {
+    return path.isEmpty() ? "" : Path.of(file).resolveSibling(path).toString();
+  }
+
+  private static TierAccess.@Nullable Role roleOf(
+      Function<String, String> property, Function<String, IOException> invalid) throws IOException {
+    TierAccess.Source source =
+        switch (property
+            .apply("credential_source")
+            .toLowerCase(Locale.ROOT)
+            .replaceAll("[-_ ]", "")) {
+          case "" ->
+              property.apply("web_identity_token_file").isEmpty()
+                  ? null
+                  : TierAccess.Source.WEB_IDENTITY;
+          case "webidentity" -> TierAccess.Source.WEB_IDENTITY;
+          case "container", "ecscontainer" -> TierAccess.Source.CONTAINER;
+          case "instance", "ec2instancemetadata" -> TierAccess.Source.INSTANCE;
+          default ->
+              throw invalid.apply("credential_source must be web_identity, container or instance");
+        };
+    if (source == null) {
+      return null;
+    }
+    String endpoint = property.apply("credential_endpoint");
+    if (!property.apply(ProfileProperty.AWS_ACCESS_KEY_ID).isEmpty()) {
+      throw invalid.apply("give either an access key or a credential_source");
+    } else if (source != TierAccess.Source.WEB_IDENTITY && !property.apply("role_arn").isEmpty()) {
+      throw invalid.apply("role_arn needs credential_source = web_identity");
+    } else if (!endpoint.matches("|https?://[A-Za-z0-9.:\\[\\]-]+/?")) {
+      throw invalid.apply(
+          "credential_endpoint has the form https://HOST[:PORT] or http://HOST[:PORT]");
+    }
+    return new TierAccess.Role(
+        source,
+        property.apply("role_arn"),
+        property.apply("web_identity_token_file"),
+        endpoint.replaceFirst("/$", ""));
+  }
+
+  private static AwsCredentials keysOf(Function<String, String> property, String file, String tier)
+      throws IOException {
     String id = property.apply(ProfileProperty.AWS_ACCESS_KEY_ID);
     String secret = property.apply(ProfileProperty.AWS_SECRET_ACCESS_KEY);
     String token = property.apply(ProfileProperty.AWS_SESSION_TOKEN);
@@ -46,8 +109,8 @@ final class CredentialsFile {
           file
               + " needs a section ["
               + tier
-              + "] with the lines aws_access_key_id = ID and aws_secret_access_key = SECRET, in"
-              + " UTF-8");
+              + "] with the lines aws_access_key_id = ID and aws_secret_access_key = SECRET, or"
+              + " with a credential_source, in UTF-8");
     } else if (!(id + secret + token).chars().allMatch(each -> each >= ' ' && each <= '~')) {
       throw new IOException(
           "a key in section ["
@@ -72,6 +135,19 @@ final class CredentialsFile {
     return value.replaceFirst("^([\"'])(.*)\\1$", "$2");
   }
 
+  /**
+   * Returns a line with its name as the SDK spells it, or an empty text if the line is not used.
+   */
+  private static String normalized(String line) {
+    Matcher used = USED_LINE.matcher(line);
+    if (!used.matches()) {
+      return line.startsWith("[") ? line : "";
+    }
+    return used.group(1).toLowerCase(Locale.ROOT).replaceFirst("^aws_(?=role|web|ca_)", "")
+        + " ="
+        + used.group(2);
+  }
+
   private static ProfileFile parse(String file) throws IOException {
     String text;
     try (InputStream in = Files.newInputStream(Path.of(file))) {
@@ -87,7 +163,8 @@ final class CredentialsFile {
         text.replace("\uFEFF", "")
             .lines()
             .map(String::strip)
-            .filter(USED_LINE.asMatchPredicate())
+            .map(CredentialsFile::normalized)
+            .filter(line -> !line.isEmpty())
             .collect(Collectors.joining("\n"));
     try {
       return ProfileFile.builder().content(clean).type(ProfileFile.Type.CREDENTIALS).build();

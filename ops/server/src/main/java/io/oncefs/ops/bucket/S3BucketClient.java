@@ -8,46 +8,35 @@ import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Printable;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.tier.Tier;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
-import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkResponse;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.SdkHttpResponse;
-import software.amazon.awssdk.http.apache5.Apache5HttpClient;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /** Reaches S3-compatible buckets. It loads the SDK only when a tier is first used. Thread-safe. */
 public final class S3BucketClient implements BucketClient, AutoCloseable {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-  private static final int ATTEMPTS = 2;
+
   private static final String NOT_THE_STORE =
       "the answer is a web page, and not the object store's; check the endpoint and any proxy";
 
@@ -63,7 +52,7 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
   private final TierSettings settings;
   private final Duration timeout;
   private final RateLimiter limiter;
-  private final Map<List<String>, S3Client> clients = new HashMap<>();
+  private final Connections connections;
 
   public S3BucketClient(TierSettings settings) {
     this(settings, Duration.ofSeconds(10));
@@ -75,6 +64,7 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
   S3BucketClient(TierSettings settings, Duration timeout) {
     this.settings = settings;
     this.timeout = timeout;
+    this.connections = new Connections(timeout, new RealHost(new HaltOnFault()).clock());
     this.limiter = RateLimiter.create((double) settings.bytesPerSecond());
   }
 
@@ -257,60 +247,17 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
   private AwsRequestOverrideConfiguration options(Tier tier, Duration attempt) throws IOException {
     return AwsRequestOverrideConfiguration.builder()
         .credentialsProvider(
-            StaticCredentialsProvider.create(
-                CredentialsFile.read(settings.credentialsFile(), tier.name())))
+            StaticCredentialsProvider.create(connections.credentials(tier, access(tier))))
         .apiCallAttemptTimeout(attempt)
         .build();
   }
 
-  private synchronized S3Client client(Tier tier) {
-    return clients.computeIfAbsent(List.of(tier.endpoint(), tier.region()), key -> newClient(tier));
+  S3Client client(Tier tier) throws IOException {
+    return connections.client(tier, access(tier));
   }
 
-  /**
-   * Creates a client that reads no profile, asks no metadata service, and takes no endpoint from
-   * the environment.
-   */
-  S3Client newClient(Tier tier) {
-    return S3Client.builder()
-        .region(Region.of(tier.region()))
-        .endpointOverride(endpointOf(tier))
-        .forcePathStyle(!tier.endpoint().isEmpty())
-        .fipsEnabled(false)
-        .dualstackEnabled(false)
-        .defaultsMode(DefaultsMode.STANDARD)
-        .credentialsProvider(AnonymousCredentialsProvider.create())
-        .httpClientBuilder(
-            Apache5HttpClient.builder()
-                .connectionTimeout(CONNECT_TIMEOUT)
-                .socketTimeout(timeout.multipliedBy(3)))
-        // Other stores reject the checksums that the SDK sends by default. An image has its
-        // own.
-        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-        .overrideConfiguration(
-            client ->
-                client
-                    .defaultProfileFile(ProfileFile.aggregator().build())
-                    .retryStrategy(
-                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                            .maxAttempts(ATTEMPTS)
-                            .circuitBreakerEnabled(false)
-                            .build()))
-        .build();
-  }
-
-  /**
-   * Names Amazon's endpoint too, because the SDK would otherwise prefer {@code AWS_ENDPOINT_URL}.
-   */
-  private static URI endpointOf(Tier tier) {
-    return tier.endpoint().isEmpty()
-        ? S3EndpointProvider.defaultProvider()
-            .resolveEndpoint(amazon -> amazon.region(Region.of(tier.region())))
-            .join()
-            .endpointUrl()
-            .toUri()
-        : URI.create(tier.endpoint());
+  private TierAccess access(Tier tier) throws IOException {
+    return CredentialsFile.read(settings.credentialsFile(), tier.name());
   }
 
   static String errorCode(AwsServiceException refused) {
@@ -366,8 +313,7 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    clients.values().forEach(S3Client::close);
-    clients.clear();
+  public void close() {
+    connections.close();
   }
 }

@@ -182,4 +182,15 @@ public interface Rule {
       throw new IllegalArgumentException("expected " + type, unreadable);
     }
   }
+
+  /** Accepts bytes per second: a size, which may end with {@code /s}. */
+  static Rule rate(long min) {
+    return (value, standard, warn) -> {
+      String text = String.valueOf(value.unwrapped()).strip();
+      // With a lower-case b, a rate usually counts bits, so that spelling stays invalid.
+      String size = text.replaceFirst("(?<![b ]) */ *s(ec)?$", "");
+      return size(min, Long.MAX_VALUE)
+          .check(size.equals(text) ? value : replace(value, size), standard, warn);
+    };
+  }
 }

@@ -1,7 +1,12 @@
 package io.oncefs.common.config;
 
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueFactory;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -9,11 +14,32 @@ import java.util.regex.Pattern;
 final class Units {
   private static final Pattern QUANTITY = Pattern.compile("(.*?)[\\s\\h]*(\\p{L}+)");
 
+  private static final Pattern TERM =
+      Pattern.compile("\\G[\\s\\h]*(\\d{1,9}(?:\\.\\d{1,9})?[\\s\\h]*\\p{L}+)");
+
   private static final BigDecimal DAYS_PER_WEEK = BigDecimal.valueOf(7);
+  private static final BigDecimal DAYS_PER_YEAR = BigDecimal.valueOf(365);
 
   private Units() {}
 
   static String duration(String text) {
+    List<String> terms = TERM.matcher(text.strip()).results().map(MatchResult::group).toList();
+    if (terms.size() < 2 || !String.join("", terms).equals(text.strip())) {
+      return term(text);
+    }
+    try {
+      return terms.stream()
+              .map(each -> ConfigValueFactory.fromAnyRef(term(each)).atKey("v").getDuration("v"))
+              .reduce(Duration.ZERO, Duration::plus)
+              .toMillis()
+          + "ms";
+    } catch (ConfigException unknownUnit) {
+      return text.strip();
+    }
+  }
+
+  /** Respells a duration that has one unit. */
+  private static String term(String text) {
     Matcher parts = QUANTITY.matcher(text.strip());
     if (!parts.matches()) {
       return text.strip();
@@ -23,8 +49,12 @@ final class Units {
       return text.strip();
     }
     String unit = parts.group(2).toLowerCase(Locale.ROOT);
-    if (unit.matches("w|weeks?") && parts.group(1).matches("\\d{1,9}(\\.\\d{1,9})?")) {
-      return new BigDecimal(parts.group(1)).multiply(DAYS_PER_WEEK).toPlainString() + "d";
+    if (unit.matches("w|weeks?|y|yrs?|years?")
+        && parts.group(1).matches("\\d{1,9}(\\.\\d{1,9})?")) {
+      return new BigDecimal(parts.group(1))
+              .multiply(unit.startsWith("w") ? DAYS_PER_WEEK : DAYS_PER_YEAR)
+              .toPlainString()
+          + "d";
     }
     return parts.group(1)
         + switch (unit) {

@@ -17,6 +17,9 @@ public final class Quantities {
   private static final String KEY = "value";
   private static final Pattern WITH_UNIT = Pattern.compile("\\d+(\\.\\d+)? ?[a-zA-Z]+");
 
+  private static final Pattern WITH_UNITS =
+      Pattern.compile("(?:\\d++(?:\\.\\d++)? ?[a-zA-Z]++ ?){1,6}");
+
   private Quantities() {}
 
   /**
@@ -46,7 +49,7 @@ public final class Quantities {
     @Override
     public Duration convert(String text) {
       try {
-        if (WITH_UNIT.matcher(text).matches()) {
+        if (WITH_UNITS.matcher(text).matches()) {
           return check(Rule.duration(0), text).getDuration(KEY);
         }
       } catch (IllegalArgumentException malformed) {
@@ -57,7 +60,7 @@ public final class Quantities {
 
     private static TypeConversionException notADuration(String text) {
       return new TypeConversionException(
-          "'" + text + "' is not a duration such as 90s, 30m, 12h, 7d or 1w");
+          "'" + text + "' is not a duration such as 90s, 30m, 1d12h, 1w or 1y");
     }
   }
 
@@ -103,6 +106,22 @@ public final class Quantities {
     private static TypeConversionException notASize(String text) {
       return new TypeConversionException(
           "'" + text + "' is not a size such as 4096, 64K or 1.5GiB");
+    }
+  }
+
+  /** Parses bytes per second, such as {@code 50M} or {@code 50MB/s}. */
+  public static final class Rate implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      if (!text.contains("/")) {
+        return new Bytes().convert(text);
+      }
+      try {
+        return check(Rule.rate(0), text).getBytes(KEY);
+      } catch (IllegalArgumentException malformed) {
+        throw new TypeConversionException(
+            "'" + text + "' is not a rate in bytes, such as 50M or 50MB/s");
+      }
     }
   }
 }

@@ -89,7 +89,7 @@ final class Rules {
     add(rules, chunkserver, Rule.text(KeySettings::checkPath), "vault.mount", "vault.namespace");
     add(rules, chunkserver, Rule.size(TierSettings.CACHE_BYTES_MIN, Long.MAX_VALUE), "tier-cache");
     add(rules, chunkserver, Rule.size(0, Long.MAX_VALUE), "memory", "reserve", "capacity");
-    Rule rate = Rule.size(1, Long.MAX_VALUE);
+    Rule rate = Rule.rate(1);
     add(
         rules,
         chunkserver,

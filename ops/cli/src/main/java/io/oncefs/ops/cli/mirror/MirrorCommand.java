@@ -52,8 +52,9 @@ public final class MirrorCommand {
               names = "--bandwidth",
               paramLabel = "SIZE",
               defaultValue = "0",
-              converter = Quantities.Bytes.class,
-              description = "The most bytes to copy per second, such as 50M. Default: no limit.")
+              converter = Quantities.Rate.class,
+              description =
+                  "The most bytes to copy per second, such as 50M or 50MB/s. Default: no limit.")
           long bytesPerSecond,
       @Option(
               names = "--failback",
@@ -160,8 +161,9 @@ public final class MirrorCommand {
               names = "--bandwidth",
               paramLabel = "SIZE",
               defaultValue = "0",
-              converter = Quantities.Bytes.class,
-              description = "The most bytes to copy per second, such as 50M. Default: no limit.")
+              converter = Quantities.Rate.class,
+              description =
+                  "The most bytes to copy per second, such as 50M or 50MB/s. Default: no limit.")
           long bytesPerSecond,
       @Parameters(
               index = "0",

@@ -34,6 +34,7 @@ import io.oncefs.chunk.tier.TierTasks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.ChunkDescription;
@@ -56,11 +57,13 @@ import io.oncefs.protocol.rpc.ReadAnswer;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,6 +104,7 @@ public final class ChunkNode implements ChunkService {
   private final DamageReporter damageReporter;
   private final Scrubber scrubber;
   private final ImageReads images;
+  private final ReadShares readShares;
   private final TierTasks tierTasks;
   private final StripeRebuilder rebuilder;
   private final Membership membership = new Membership();
@@ -177,6 +181,7 @@ public final class ChunkNode implements ChunkService {
             fragments,
             settings.tiers(),
             chunk -> reportDamage(chunk, store.store()));
+    this.readShares = new ReadShares(clock, settings.engine());
     this.tierTasks =
         new TierTasks(
             host, control, store, engine, buckets, calls, fragments, keyring, settings.tiers());
@@ -223,8 +228,15 @@ public final class ChunkNode implements ChunkService {
     } else if (request instanceof ChunkRequest.Prefetch prefetch) {
       images.prefetch(prefetch);
       answer.accept(new ChunkReply.Done());
+    } else if (request instanceof Read read && chunkIdBound.isPlausible(request.chunk())) {
+      String user = caller.userName();
+      readShares.admit(
+          user,
+          read,
+          ReadAnswer.inMemory(answer),
+          (admitted, counted) -> images.request(admitted, user, counted));
     } else if (request instanceof ListReplicas || chunkIdBound.isPlausible(request.chunk())) {
-      images.request(request, answer);
+      images.request(request, caller.userName(), answer);
     } else {
       answer.accept(
           new Refused(
@@ -257,7 +269,7 @@ public final class ChunkNode implements ChunkService {
     if (refusal != null) {
       answer.accept(refusal);
     } else {
-      images.read(request, answer);
+      readShares.admit(caller.userName(), request, answer, images::read);
     }
   }
 
@@ -308,6 +320,11 @@ public final class ChunkNode implements ChunkService {
   /** Returns the memory budget of the writer tables. */
   public SharedWriterTableBudget tables() {
     return tables;
+  }
+
+  /** Returns what each user asks of this server. */
+  public List<UserLoad> loads() {
+    return UserLoad.sum(Stream.concat(engine.loads(), readShares.loads()));
   }
 
   public NodeStatus status() {

@@ -12,6 +12,7 @@ import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.chunk.tier.FragmentClient;
 import io.oncefs.chunk.tier.KeyService;
 import io.oncefs.common.DescriptorBudget;
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.runtime.Clock;
@@ -29,6 +30,7 @@ import io.oncefs.wire.server.CannotListen;
 import io.oncefs.wire.server.GrpcLimits;
 import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CountDownLatch;
@@ -202,6 +204,10 @@ public final class ChunkServer implements AutoCloseable {
   /** Returns the authenticator, which the admin HTTP server uses too. */
   public Authenticator authenticator() {
     return network.authenticator();
+  }
+
+  public List<UserLoad> loads() {
+    return node.loads();
   }
 
   public NodeStatus status() {

@@ -67,4 +67,9 @@ public record NodeSettings(
     return new NodeSettings(
         masters, address, httpAddress, rack, heartbeatNanos, engine, core, copies, scrub, changed);
   }
+
+  public NodeSettings withEngine(EngineSettings changed) {
+    return new NodeSettings(
+        masters, address, httpAddress, rack, heartbeatNanos, changed, core, copies, scrub, tiers);
+  }
 }

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.common.DescriptorBudget;
+import io.oncefs.common.UserLoad;
 import io.oncefs.master.archive.ArchiveSettings;
 import io.oncefs.master.archive.ArchiveStatus;
 import io.oncefs.master.context.MasterMetrics;
@@ -19,6 +20,7 @@ import io.oncefs.master.ratis.RatisConfig;
 import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.master.security.RaftPortSecurity;
 import io.oncefs.master.security.SecureMasterService;
+import io.oncefs.master.service.Gateways;
 import io.oncefs.master.service.MasterNode;
 import io.oncefs.master.service.NodeSettings;
 import io.oncefs.master.service.NodeStatus;
@@ -309,6 +311,14 @@ public final class MasterServer implements AutoCloseable {
    */
   public NodeStatus status() {
     return node.status();
+  }
+
+  public List<UserLoad> loads() {
+    return node.loads();
+  }
+
+  public List<Gateways.Gateway> gateways() {
+    return node.gateways();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.oncefs.chunk.core.context.ServerContext;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Batches;
 import io.oncefs.protocol.ChunkRequest;
@@ -14,12 +15,14 @@ import io.oncefs.protocol.ChunkRequest.ListReplicas;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.ChunkRequest.Verify;
 import io.oncefs.protocol.rpc.ReadAnswer;
+import io.oncefs.runtime.FairShares;
 import io.oncefs.runtime.Host;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Routes each request to the shard of its chunk, or to the read executor. It is thread-safe and
@@ -60,6 +63,11 @@ public final class Engine {
 
   /** Handles a request. {@code answer} is called once, on any thread. */
   public void request(ChunkRequest request, Consumer<ChunkReply> answer) {
+    request(request, FairShares.NO_USER, answer);
+  }
+
+  /** Handles a request within a user's share of the queues. */
+  public void request(ChunkRequest request, String user, Consumer<ChunkReply> answer) {
     if (request instanceof Read read) {
       readers.read(read, answer);
     } else if (request instanceof FindRecords find) {
@@ -73,7 +81,7 @@ public final class Engine {
     } else if (request instanceof Inspect inspect) {
       readers.inspect(inspect, answer);
     } else {
-      shardOf(request.chunk()).request(request, answer);
+      shardOf(request.chunk()).request(request, user, answer);
     }
   }
 
@@ -128,6 +136,11 @@ public final class Engine {
   /** Returns the number of requests that have not been answered yet. */
   public int waitingRequests() {
     return shards.stream().mapToInt(Shard::waitingRequests).sum();
+  }
+
+  /** Returns what each user asks of each shard. */
+  public Stream<UserLoad> loads() {
+    return shards.stream().flatMap(Shard::loads);
   }
 
   /** Stops all loops after their current task, and then runs {@code closed}. */

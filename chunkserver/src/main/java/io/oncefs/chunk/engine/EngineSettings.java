@@ -11,6 +11,9 @@ import static io.oncefs.common.Checks.argument;
  * @param queueRequests the number of requests that a shard holds before it answers OVERLOADED
  */
 public record EngineSettings(int shards, int readers, long queueBytes, int queueRequests) {
+  /** The most reads that wait for appends. */
+  public static final int LONG_POLLS_MAX = 8_192;
+
   public static final EngineSettings DEFAULT = new EngineSettings(2, 2, 64L << 20, 65_536);
 
   public EngineSettings {

@@ -1,5 +1,6 @@
 package io.oncefs.chunk.engine;
 
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -17,10 +18,12 @@ import io.oncefs.protocol.ChunkRequest.Sealed;
 import io.oncefs.protocol.ChunkRequest.StoreSealed;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.FairShares;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +37,12 @@ final class Inbox {
 
   private final Queue<ShardEvent> events = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean awake = new AtomicBoolean();
-  private final QueueBounds clients;
-  private final QueueBounds urgent;
-  private final QueueBounds primaries;
+  private final FairShares clients;
+  private final FairShares urgent;
+  private final FairShares primaries;
 
   /** Limits the remaining requests, such as those for a chunk's length. */
-  private final QueueBounds queries;
+  private final FairShares queries;
 
   private final Runnable wake;
   private final Runnable scheduleDrain;
@@ -56,25 +59,26 @@ final class Inbox {
       EngineMeter meter,
       Runnable wake,
       Runnable scheduleDrain) {
-    this.clients = new QueueBounds(settings.queueBytes(), settings.queueRequests());
-    this.urgent = new QueueBounds(settings.queueBytes(), settings.queueRequests());
-    this.primaries = new QueueBounds(settings.queueBytes() * 2, settings.queueRequests() * 2);
-    this.queries = new QueueBounds(settings.queueBytes(), settings.queueRequests());
+    this.clients = FairShares.ofQueue(clock, settings.queueBytes(), settings.queueRequests());
+    this.urgent = FairShares.ofQueue(clock, settings.queueBytes(), settings.queueRequests());
+    this.primaries =
+        FairShares.ofQueue(clock, settings.queueBytes() * 2, settings.queueRequests() * 2);
+    this.queries = FairShares.ofQueue(clock, settings.queueBytes(), settings.queueRequests());
     this.clock = clock;
     this.meter = meter;
     this.wake = wake;
     this.scheduleDrain = scheduleDrain;
   }
 
-  /** Adds a request, or refuses it with OVERLOADED. */
-  void request(ChunkRequest request, Consumer<ChunkReply> answer) {
+  /** Adds a request, or refuses it with OVERLOADED if its queue or its user's share is full. */
+  void request(ChunkRequest request, String user, Consumer<ChunkReply> answer) {
     Consumer<ChunkReply> counted = answer;
     if (request.lane() == ChunkRequest.Lane.APPEND) {
-      counted = bounded(isUrgent(request) ? urgent : clients, request, clock.nanos(), answer);
+      counted = bounded(isUrgent(request) ? urgent : clients, request, user, clock.nanos(), answer);
     } else if (request.lane() == ChunkRequest.Lane.REPLICATE) {
-      counted = bounded(primaries, request, 0, answer);
+      counted = bounded(primaries, request, user, 0, answer);
     } else if (!(request instanceof Fence || request instanceof Sealed)) {
-      counted = bounded(queries, request, 0, answer);
+      counted = bounded(queries, request, user, 0, answer);
     }
     if (counted == null) {
       answer.accept(
@@ -109,14 +113,18 @@ final class Inbox {
   }
 
   private @Nullable Consumer<ChunkReply> bounded(
-      QueueBounds bounds, ChunkRequest request, long sinceNanos, Consumer<ChunkReply> answer) {
+      FairShares bounds,
+      ChunkRequest request,
+      String user,
+      long sinceNanos,
+      Consumer<ChunkReply> answer) {
     long bytes = bytesOf(request);
-    if (!bounds.tryAcquire(bytes)) {
+    if (!bounds.tryAcquire(user, bytes)) {
       return null;
     }
     boolean appends = request instanceof Append;
     return reply -> {
-      bounds.release(bytes);
+      bounds.release(user, bytes);
       if (appends) {
         meter.appendAnswered(clock.nanos() - sinceNanos);
       }
@@ -179,6 +187,10 @@ final class Inbox {
 
   boolean isEmpty() {
     return events.isEmpty();
+  }
+
+  Stream<UserLoad> loads() {
+    return Stream.of(clients, urgent, primaries, queries).flatMap(FairShares::loads);
   }
 
   long waitingBytes() {

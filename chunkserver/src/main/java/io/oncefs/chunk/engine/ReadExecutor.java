@@ -39,7 +39,7 @@ final class ReadExecutor {
   /**
    * Limits the waiting long polls. Further ones are answered immediately, possibly with no bytes.
    */
-  private static final int LONG_POLLS_MAX = 4_096;
+  private static final int LONG_POLLS_MAX = EngineSettings.LONG_POLLS_MAX;
 
   private final ChunkStore store;
   private final ReplicaViews views;

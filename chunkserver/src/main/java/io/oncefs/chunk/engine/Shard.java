@@ -10,6 +10,7 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreFailed;
 import io.oncefs.chunk.store.StoreFull;
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ChunkRequest;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,8 +109,8 @@ public final class Shard implements Committer.Outcome {
   }
 
   /** Enqueues a request. Any thread may call this and the next four methods. */
-  void request(ChunkRequest request, Consumer<ChunkReply> answer) {
-    inbox.request(request, answer);
+  void request(ChunkRequest request, String user, Consumer<ChunkReply> answer) {
+    inbox.request(request, user, answer);
   }
 
   /** Enqueues an event for a core. */
@@ -384,5 +386,9 @@ public final class Shard implements Committer.Outcome {
 
   int waitingRequests() {
     return inbox.waitingRequests();
+  }
+
+  Stream<UserLoad> loads() {
+    return inbox.loads();
   }
 }

@@ -85,9 +85,9 @@ public final class ImageReads {
   }
 
   /** Handles a request. */
-  public void request(ChunkRequest request, Consumer<ChunkReply> answer) {
+  public void request(ChunkRequest request, String user, Consumer<ChunkReply> answer) {
     if (!enabled) {
-      engine.request(request, answer);
+      engine.request(request, user, answer);
     } else if (request instanceof Read read) {
       read(read, answer, null);
     } else if (request instanceof FindRecords
@@ -95,9 +95,10 @@ public final class ImageReads {
         || request instanceof FetchWriters) {
       engine.request(
           request,
+          user,
           orImage(request, answer, image -> new PendingRead(request, image, answer).start()));
     } else {
-      engine.request(request, answer);
+      engine.request(request, user, answer);
     }
   }
 

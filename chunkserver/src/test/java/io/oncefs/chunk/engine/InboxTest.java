@@ -37,13 +37,13 @@ class InboxTest {
   @Test
   void limitsQueriesButNotFences() {
     for (int i = 1; i <= MAX; i++) {
-      inbox.request(new CommittedLength(new ChunkId(i)), replies::add);
+      inbox.request(new CommittedLength(new ChunkId(i)), "", replies::add);
     }
     assertEquals(List.of(), replies);
-    inbox.request(new CommittedLength(new ChunkId(99)), replies::add);
+    inbox.request(new CommittedLength(new ChunkId(99)), "", replies::add);
     assertEquals(
         Refused.Code.OVERLOADED, assertInstanceOf(Refused.class, replies.remove(0)).code());
-    inbox.request(new Fence(new ChunkId(99)), replies::add);
+    inbox.request(new Fence(new ChunkId(99)), "", replies::add);
     assertEquals(List.of(), replies);
   }
 
@@ -58,10 +58,10 @@ class InboxTest {
   @Test
   void limitsDirectWritesSeparately() {
     for (int i = 0; i <= MAX; i++) {
-      inbox.request(append().preparedTo(Position.ZERO), replies::add);
+      inbox.request(append().preparedTo(Position.ZERO), "", replies::add);
     }
     assertEquals(1, replies.size());
-    inbox.request(append(), replies::add);
+    inbox.request(append(), "", replies::add);
     assertEquals(1, replies.size(), "ordinary appends have their own limit");
   }
 
@@ -69,13 +69,13 @@ class InboxTest {
   void ordinaryAppendsDoNotCrowdOutDirectWrites() {
     Append append = append();
     for (int i = 1; i <= MAX; i++) {
-      inbox.request(append, replies::add);
+      inbox.request(append, "", replies::add);
     }
     assertEquals(List.of(), replies);
-    inbox.request(append.preparedTo(Position.ZERO), replies::add);
-    inbox.request(new ReturnTurn(new ChunkId(1), Position.ZERO, true), replies::add);
+    inbox.request(append.preparedTo(Position.ZERO), "", replies::add);
+    inbox.request(new ReturnTurn(new ChunkId(1), Position.ZERO, true), "", replies::add);
     assertEquals(List.of(), replies, "a refusal would end the chunk");
-    inbox.request(append, replies::add);
+    inbox.request(append, "", replies::add);
     assertEquals(1, replies.size());
   }
 }

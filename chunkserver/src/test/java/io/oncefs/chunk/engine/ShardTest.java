@@ -152,7 +152,7 @@ class ShardTest {
 
   private List<ChunkReply> ask(ChunkRequest request) {
     List<ChunkReply> replies = new ArrayList<>();
-    shard.request(request, replies::add);
+    shard.request(request, "", replies::add);
     return replies;
   }
 

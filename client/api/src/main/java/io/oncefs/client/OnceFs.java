@@ -791,6 +791,16 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Returns the storage policies that are set on paths that this user can find and read, sorted by
+   * path.
+   *
+   * @throws UpgradeRequired if the masters are too old
+   */
+  public Map<String, StoragePolicy> storagePolicies() throws OnceFsException {
+    return usage.policies();
+  }
+
+  /**
    * Starts to record the changes to a directory tree, so that it and every directory below it can
    * be {@linkplain #watch watched}. If the directory has a feed already, this changes only its
    * retention.

@@ -182,7 +182,7 @@ final class PropertyClient {
         .map(each -> new StoragePolicyInfo(policyOf(each), found.policyPath()));
   }
 
-  private static StoragePolicy policyOf(FileProperties.Policy policy) {
+  static StoragePolicy policyOf(FileProperties.Policy policy) {
     return new StoragePolicy(
         policy.tier(), Duration.ofMillis(policy.afterMillis()), policy.compress(), policy.key());
   }

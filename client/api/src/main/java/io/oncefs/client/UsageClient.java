@@ -85,6 +85,18 @@ final class UsageClient {
     return all;
   }
 
+  Map<String, StoragePolicy> policies() throws OnceFsException {
+    Map<String, StoragePolicy> all = new TreeMap<>();
+    long next = 0;
+    do {
+      MasterReply.Policies page =
+          ask(new MasterRequest.ListPolicies(next), MasterReply.Policies.class);
+      page.entries().forEach(each -> all.put(each.path(), PropertyClient.policyOf(each.policy())));
+      next = page.next();
+    } while (next != 0);
+    return all;
+  }
+
   private <R extends MasterReply> R ask(MasterRequest request, Class<R> expected)
       throws OnceFsException {
     return ExceptionMapper.await(session.ask(request, expected));

@@ -6,6 +6,7 @@ import io.oncefs.protocol.security.User;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ public record CallContext(
   /** A caller on a connection without authentication, who is trusted in every role. */
   public static final CallContext UNAUTHENTICATED =
       new CallContext("anonymous", Set.of(Role.values()));
+
+  private static final int NAMED_GROUPS_MAX = 10;
 
   private static final ClassValue<Set<Role>> SENDERS =
       new ClassValue<>() {
@@ -104,6 +107,11 @@ public record CallContext(
         : new User(principal, groups, roles.contains(Role.ADMIN), method == Method.TOKEN);
   }
 
+  /** Returns the name of {@link #user}, or an empty text if there is none. */
+  public String userName() {
+    return method == Method.NONE || isServer() ? "" : principal;
+  }
+
   /** Whether the request's {@link SentBy} names one of the caller's roles. */
   public boolean maySend(ChunkRequest request) {
     return maySend(request.getClass());
@@ -130,10 +138,21 @@ public record CallContext(
   public String refusal(Object request) {
     return "permission denied: "
         + principal
-        + " may not send "
-        + request.getClass().getSimpleName()
+        + " may not "
+        + RequestActions.of(request)
         + (Set.of(Role.ADMIN).equals(SENDERS.get(request.getClass()))
             ? "; only an administrator can do this"
             : "");
+  }
+
+  /** Adds the action and this caller's groups to the message of a denial. */
+  public String explain(String denial, Object request) {
+    String action = RequestActions.of(request);
+    String named = groups.stream().limit(NAMED_GROUPS_MAX).collect(Collectors.joining(", "));
+    return denial
+        + (denial.contains("may not " + action) ? "" : "; action: " + action)
+        + "; groups: "
+        + (groups.isEmpty() ? "none" : named)
+        + (groups.size() > NAMED_GROUPS_MAX ? ", ..." : "");
   }
 }

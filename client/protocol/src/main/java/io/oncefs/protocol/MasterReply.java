@@ -115,6 +115,16 @@ public sealed interface MasterReply {
   /** A file or directory that has a retention of its own. */
   record RetentionEntry(String path, FileProperties.Retention retention) {}
 
+  /** Answers {@code ListPolicies}. Any page may be empty, and {@code next} is 0 on the last. */
+  record Policies(List<PolicyEntry> entries, long next) implements MasterReply {
+    public Policies {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /** A file or directory that has a storage policy of its own. */
+  record PolicyEntry(String path, FileProperties.Policy policy) {}
+
   /** Answers {@code SumUsage}. On the last page, {@code next} is 0. */
   record UsageSums(Tally files, Tally trash, Tally snapshots, long next) implements MasterReply {}
 

@@ -14,6 +14,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.feed.FeedListing;
@@ -177,6 +178,19 @@ public sealed interface MasterRequest {
   /** Lists the retentions. {@code startAfter} is 0, or {@code next} of the previous page. */
   @SentBy(CLIENT)
   record ListRetentions(long startAfter) implements Query {}
+
+  /** Lists the storage policies. {@code startAfter} is 0, or {@code next} of the previous page. */
+  @SentBy(CLIENT)
+  record ListPolicies(long startAfter) implements Query {}
+
+  /** Tells the leader that a gateway runs, and who uses it. The answer is {@code Noted}. */
+  @SentBy(CallContext.Role.GATEWAY)
+  record GatewayHeartbeat(String address, String version, List<UserLoad> users)
+      implements MasterRequest {
+    public GatewayHeartbeat {
+      users = List.copyOf(users);
+    }
+  }
 
   /** Sums a page of all files. {@code startAfter} is 0, or {@code next} of the previous page. */
   @SentBy(CLIENT)

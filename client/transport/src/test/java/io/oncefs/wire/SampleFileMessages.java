@@ -1,6 +1,7 @@
 package io.oncefs.wire;
 
 import io.oncefs.common.Slice;
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Clone;
@@ -105,6 +106,9 @@ final class SampleFileMessages {
         new MasterRequest.ListSnapshots(5, 10),
         new MasterRequest.ListQuotas(6),
         new MasterRequest.ListRetentions(7),
+        new MasterRequest.ListPolicies(8),
+        new MasterRequest.GatewayHeartbeat(
+            "gateway1:9600", "0.3.0", List.of(new UserLoad("alice", 1, 2, 3.5, 4.5, 5.5))),
         new MasterRequest.SumUsage(0),
         new MasterRequest.ListTrash(null, 1, "/d"),
         new MasterRequest.GetCapacity(),
@@ -150,6 +154,11 @@ final class SampleFileMessages {
             List.of(
                 new MasterReply.QuotaEntry("/d", new Quota(1, 2), new FileProperties.Usage(3, 4))),
             5),
+        new MasterReply.Policies(
+            List.of(
+                new MasterReply.PolicyEntry(
+                    "/logs", new FileProperties.Policy("archive", 5, true, "logs"))),
+            9),
         new MasterReply.Retentions(
             List.of(new MasterReply.RetentionEntry("/d", new Retention(1, 2))), 3),
         new MasterReply.UsageSums(

@@ -342,6 +342,9 @@ public final class RepairRound {
     partialCounts.add(row, fragments, 1, view);
     if (row.id().equals(stripe.fragments().get(0).id())) {
       partialSummary = partialSummary.with(fragments, view, racks);
+      if (fragments.healthyTolerance(view).hosts() < fragments.hostsAtGoal()) {
+        partialSummary = partialSummary.withDegraded(stripe.code());
+      }
       if (!isDeleted(view, stripe.chunk())) {
         partialCounts.addReadable(stripe.chunk(), fragments, view);
       }

@@ -1,5 +1,9 @@
 package io.oncefs.master.policy;
 
+import io.oncefs.protocol.tier.ErasureCode;
+import java.util.HashMap;
+import java.util.Map;
+
 /**
  * Summarizes the sealed chunks as of the leader's last complete scan. It is all zeros on other
  * masters. An erasure-coded chunk counts once, with its fragments in the place of replicas.
@@ -26,8 +30,10 @@ public record RepairSummary(
     long waiting,
     long damaged,
     long moved,
-    long silentStores) {
-  public static final RepairSummary NONE = new RepairSummary(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    long silentStores,
+    Map<ErasureCode, Long> degradedStripes) {
+  public static final RepairSummary NONE =
+      new RepairSummary(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, Map.of());
 
   /** Returns this summary with one more chunk. */
   RepairSummary with(Redundancy pieces, RepairPolicy.Servers servers, Racks racks) {
@@ -53,7 +59,8 @@ public record RepairSummary(
         waiting,
         damaged,
         moved,
-        silentStores);
+        silentStores,
+        degradedStripes);
   }
 
   /** Returns this summary with the current state of the repair. */
@@ -68,7 +75,8 @@ public record RepairSummary(
         nowWaiting,
         damaged,
         nowMoved,
-        silentStores);
+        silentStores,
+        degradedStripes);
   }
 
   /**
@@ -87,6 +95,25 @@ public record RepairSummary(
         waiting,
         nowDamaged,
         moved,
-        nowSilent);
+        nowSilent,
+        degradedStripes);
+  }
+
+  /** Counts a stripe that has lost a fragment. */
+  RepairSummary withDegraded(ErasureCode code) {
+    Map<ErasureCode, Long> counts = new HashMap<>(degradedStripes);
+    counts.merge(code, 1L, Long::sum);
+    return new RepairSummary(
+        chunks,
+        underGoal,
+        lastCopy,
+        unavailable,
+        sharingRack,
+        needingRacks,
+        waiting,
+        damaged,
+        moved,
+        silentStores,
+        Map.copyOf(counts));
   }
 }

@@ -1,5 +1,8 @@
 package io.oncefs.master.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.master.context.TableViews;
@@ -193,7 +196,20 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
                 || plain instanceof MasterReply.NotLeader
             ? null
             : views.read(rows -> ids.issue(rows, user, request, plain));
-    return grants.attach(caller, request, reply, handle);
+    return grants.attach(caller, request, explained(caller, request, reply), handle);
+  }
+
+  private static MasterReply explained(
+      CallContext caller, MasterRequest request, MasterReply reply) {
+    if (reply instanceof MasterReply.Claimed claimed) {
+      return new MasterReply.Claimed(explained(caller, request, claimed.reply()), claimed.claim());
+    } else if (reply instanceof Failed failed && failed.code() == Code.PERMISSION_DENIED) {
+      String message = caller.explain(failed.message(), request);
+      return message.getBytes(UTF_8).length > Limits.TEXT_BYTES_MAX
+          ? reply
+          : new Failed(failed.code(), message, failed.detail());
+    }
+    return reply;
   }
 
   /** Fills in the request fields that the master supplies, such as the secret of a new key. */

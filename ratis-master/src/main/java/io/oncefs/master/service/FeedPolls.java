@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FeedPolls {
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final int WAITING_MAX = 10_000;
+  static final int WAITING_MAX = 20_000;
 
   private final EventLoop loop;
   private final Clock clock;

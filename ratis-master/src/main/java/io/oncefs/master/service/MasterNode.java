@@ -2,6 +2,7 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.InvariantBroken;
+import io.oncefs.common.UserLoad;
 import io.oncefs.master.archive.ArchiveSettings;
 import io.oncefs.master.archive.ArchiveStatus;
 import io.oncefs.master.archive.Archiver;
@@ -83,6 +84,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final HeartbeatHandler servers;
   private final ImageReaders imageReaders = new ImageReaders();
   private final ReadHandler reads;
+  private final RequestShares shares;
+  private final Gateways gateways;
   private final LinearizableReads linearizableReads;
   private volatile NodeStatus sampled;
   private long sampleDueNanos;
@@ -177,6 +180,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
             settings, views, liveness, reported, clock, proposer, leader, levels, metrics);
     this.reads =
         new ReadHandler(settings, host, log, views, replies, imageReaders, reported, proposer::now);
+    this.shares = new RequestShares(clock, settings.queuedChangesMax());
+    this.gateways = new Gateways(clock);
     this.linearizableReads = new LinearizableReads(log, loop);
     this.sampled = sample();
     this.hasRoom = log.hasRoom();
@@ -225,7 +230,13 @@ public final class MasterNode implements MasterService, AutoCloseable {
   public void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
     if (!caller.maySend(request)) {
       answer.accept(new Failed(Code.PERMISSION_DENIED, caller.refusal(request)));
-    } else if (request instanceof MasterRequest.Query query) {
+    } else {
+      shares.admit(caller.userName(), request, answer, counted -> serve(caller, request, counted));
+    }
+  }
+
+  private void serve(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
+    if (request instanceof MasterRequest.Query query) {
       reads.read(query, caller.user(), answer);
     } else if (request instanceof MasterRequest.Witnessed witnessed) {
       reads.readWitnessed(witnessed.query(), caller.user(), answer);
@@ -299,6 +310,10 @@ public final class MasterNode implements MasterService, AutoCloseable {
     } else if (request instanceof MasterRequest.ListTiers) {
       answer.accept(
           proposer.isLeader() ? leader.tiering().status() : replies.to(proposer.notLeading()));
+    } else if (request instanceof MasterRequest.GatewayHeartbeat heartbeat) {
+      gateways.onHeartbeat(heartbeat);
+      answer.accept(
+          proposer.isLeader() ? new MasterReply.Noted() : replies.to(proposer.notLeading()));
     } else if (request instanceof MasterRequest.ListServers) {
       answer.accept(new MasterReply.Servers(servers.servers()));
     } else {
@@ -428,6 +443,16 @@ public final class MasterNode implements MasterService, AutoCloseable {
   /** Returns a page of the undecided transactions that this node has applied. */
   public MasterReply.Transactions undecidedTransactions(long startAfter) {
     return views.read(rows -> new TransactionIndex(rows).undecided(startAfter));
+  }
+
+  /** Returns what each user asks of this master. Thread-safe and non-blocking. */
+  public List<UserLoad> loads() {
+    return shares.loads();
+  }
+
+  /** Returns the gateways that report to this master. Thread-safe and non-blocking. */
+  public List<Gateways.Gateway> gateways() {
+    return gateways.list();
   }
 
   /** Returns the current state of the archive. Thread-safe and non-blocking. */

@@ -25,7 +25,33 @@ public record NodeSettings(
     FileOptions defaults,
     long leaseMillis,
     long heartbeatMillis,
-    MaintenanceSettings maintenance) {
+    MaintenanceSettings maintenance,
+    int queuedChangesMax) {
+  /** The room that the queue of the leader's log has for clients. */
+  public static final int QUEUED_CHANGES_MAX = 3_072;
+
+  /** Creates settings for a log with the standard sizes. */
+  public NodeSettings(
+      NodeId node,
+      ClusterId cluster,
+      Function<NodeId, @Nullable String> addresses,
+      String version,
+      FileOptions defaults,
+      long leaseMillis,
+      long heartbeatMillis,
+      MaintenanceSettings maintenance) {
+    this(
+        node,
+        cluster,
+        addresses,
+        version,
+        defaults,
+        leaseMillis,
+        heartbeatMillis,
+        maintenance,
+        QUEUED_CHANGES_MAX);
+  }
+
   public NodeSettings {
     String problem = FileOptionRules.problemWith(defaults);
     Checks.argument(problem == null, "%s", problem);

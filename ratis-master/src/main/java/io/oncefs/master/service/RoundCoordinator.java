@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoundCoordinator {
   /** Limits the bytes of all unanswered requests. */
-  private static final long BYTES_MAX = 64L << 20;
+  static final long BYTES_MAX = 64L << 20;
 
   /** What a request counts for, beyond its payload. */
   private static final long REQUEST_BYTES = 4 << 10;
@@ -45,7 +45,7 @@ final class RoundCoordinator {
 
   /** Handles a valid request. */
   void commit(CommitSmallTransaction request, @Nullable User user, Consumer<MasterReply> answer) {
-    long cost = REQUEST_BYTES + new SmallCommit(request, user, answer).bytes();
+    long cost = costOf(request);
     if (!context.proposer().isLeader()) {
       answer.accept(context.replies().to(context.proposer().notLeading()));
     } else if (bytes + cost > BYTES_MAX) {
@@ -110,5 +110,9 @@ final class RoundCoordinator {
                     CallListener.of(reply -> {}, (failure, detail) -> {}));
           }
         });
+  }
+
+  static long costOf(CommitSmallTransaction request) {
+    return REQUEST_BYTES + request.parts().stream().mapToLong(each -> each.bytes().length()).sum();
   }
 }

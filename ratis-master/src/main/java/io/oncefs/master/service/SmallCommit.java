@@ -35,10 +35,6 @@ record SmallCommit(
     return request.parts().stream().allMatch(each -> each.bytes().crc32c() == each.crc32c());
   }
 
-  long bytes() {
-    return request.parts().stream().mapToLong(each -> each.bytes().length()).sum();
-  }
-
   /** Returns the transaction as it is logged, given the offset of each part that has bytes. */
   RoundMember member(ToLongFunction<SmallPart> offsets) {
     List<RoundMember.Range> parts = new ArrayList<>();

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SmallFileWriter {
   /** Limits the bytes of all requests whose content is being stored. */
-  private static final long BYTES_MAX = 64L << 20;
+  static final long BYTES_MAX = 64L << 20;
 
   /** What a request counts for, beyond its content. */
   private static final long REQUEST_BYTES = 4 << 10;
@@ -80,7 +80,7 @@ final class SmallFileWriter {
    */
   void store(
       PutFile put, @Nullable User user, Consumer<Command> publish, Consumer<MasterReply> refuse) {
-    long cost = REQUEST_BYTES + put.content().length();
+    long cost = costOf(put);
     long chunkBytes = put.options().chunkBytes();
     if (put.content().length() > chunkBytes) {
       refuse.accept(
@@ -193,5 +193,9 @@ final class SmallFileWriter {
       awaited.clear();
       onStored.accept(new UnpublishedChunk(request.chunk(), request.end(), stored));
     }
+  }
+
+  static long costOf(PutFile put) {
+    return REQUEST_BYTES + put.content().length();
   }
 }

@@ -72,6 +72,8 @@ final class TableQueries {
       return new UsageQueries(rows, user).quotas(list.startAfter());
     } else if (query instanceof MasterRequest.ListRetentions list) {
       return new UsageQueries(rows, user).retentions(list.startAfter());
+    } else if (query instanceof MasterRequest.ListPolicies list) {
+      return new UsageQueries(rows, user).policies(list.startAfter());
     } else if (query instanceof MasterRequest.SumUsage sum) {
       return new UsageQueries(rows, user).sum(sum.startAfter());
     } else if (query instanceof MasterRequest.ReadFeed read) {

@@ -192,4 +192,12 @@ final class UsageQueries {
       return new Tally(files, directories, bytes, open);
     }
   }
+
+  MasterReply policies(long startAfter) {
+    return list(
+        NamespaceTables.POLICIES,
+        startAfter,
+        (id, path, policy) -> new MasterReply.PolicyEntry(path, policy),
+        MasterReply.Policies::new);
+  }
 }

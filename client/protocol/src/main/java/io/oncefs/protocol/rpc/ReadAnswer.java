@@ -1,5 +1,6 @@
 package io.oncefs.protocol.rpc;
 
+import io.oncefs.common.InvariantBroken;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.FileRun;
@@ -28,5 +29,14 @@ public interface ReadAnswer extends Consumer<ChunkReply> {
         inFile.accept(reply, bytes);
       }
     };
+  }
+
+  /** Returns the answer to a read that is never answered from a file. */
+  static ReadAnswer inMemory(Consumer<ChunkReply> answer) {
+    return of(
+        answer,
+        (reply, bytes) -> {
+          throw new InvariantBroken("this read cannot be answered from a file");
+        });
   }
 }

@@ -89,6 +89,8 @@ public final class MasterReplyCodec {
       answer.setSnapshots(PropertiesCodec.write(snapshots));
     } else if (reply instanceof MasterReply.Quotas quotas) {
       answer.setQuotas(UsageCodec.write(quotas));
+    } else if (reply instanceof MasterReply.Policies policies) {
+      answer.setPolicies(UsageCodec.write(policies));
     } else if (reply instanceof MasterReply.Retentions retentions) {
       answer.setRetentions(UsageCodec.write(retentions));
     } else if (reply instanceof MasterReply.UsageSums sums) {
@@ -164,6 +166,7 @@ public final class MasterReplyCodec {
       case PROPERTIES -> PropertiesCodec.read(answer.getProperties());
       case SNAPSHOTS -> PropertiesCodec.read(answer.getSnapshots());
       case QUOTAS -> UsageCodec.read(answer.getQuotas());
+      case POLICIES -> UsageCodec.read(answer.getPolicies());
       case RETENTIONS -> UsageCodec.read(answer.getRetentions());
       case USAGE -> UsageCodec.read(answer.getUsage());
       case CAPACITY -> UsageCodec.read(answer.getCapacity());

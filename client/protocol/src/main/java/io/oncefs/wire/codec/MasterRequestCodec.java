@@ -148,6 +148,10 @@ public final class MasterRequestCodec {
           ListSnapshotsRequest.newBuilder().setStartAfter(list.startAfter()).setMax(list.max()));
     } else if (request instanceof MasterRequest.ListQuotas list) {
       call.setListQuotasAfter(list.startAfter());
+    } else if (request instanceof MasterRequest.ListPolicies list) {
+      call.setListPoliciesAfter(list.startAfter());
+    } else if (request instanceof MasterRequest.GatewayHeartbeat heartbeat) {
+      call.setGatewayHeartbeat(UsageCodec.write(heartbeat));
     } else if (request instanceof MasterRequest.ListRetentions list) {
       call.setListRetentionsAfter(list.startAfter());
     } else if (request instanceof MasterRequest.SumUsage sum) {
@@ -255,6 +259,9 @@ public final class MasterRequestCodec {
           new MasterRequest.ListRetentions(UsageCodec.position(call.getListRetentionsAfter()));
       case SUM_USAGE_AFTER ->
           new MasterRequest.SumUsage(UsageCodec.position(call.getSumUsageAfter()));
+      case LIST_POLICIES_AFTER ->
+          new MasterRequest.ListPolicies(UsageCodec.position(call.getListPoliciesAfter()));
+      case GATEWAY_HEARTBEAT -> UsageCodec.read(call.getGatewayHeartbeat());
       case GET_CAPACITY -> new MasterRequest.GetCapacity();
       case GET_TRANSACTION -> new MasterRequest.GetTransaction(call.getGetTransaction());
       case GET_LAST_COMMIT ->

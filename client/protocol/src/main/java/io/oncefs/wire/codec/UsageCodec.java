@@ -2,18 +2,24 @@ package io.oncefs.wire.codec;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties.Quota;
 import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.file.Tally;
 import io.oncefs.wire.proto.CapacityReply;
+import io.oncefs.wire.proto.GatewayHeartbeatRequest;
 import io.oncefs.wire.proto.OpenFileProto;
+import io.oncefs.wire.proto.PoliciesReply;
+import io.oncefs.wire.proto.PolicyEntryProto;
 import io.oncefs.wire.proto.QuotaEntryProto;
 import io.oncefs.wire.proto.QuotasReply;
 import io.oncefs.wire.proto.RetentionEntryProto;
 import io.oncefs.wire.proto.RetentionsReply;
 import io.oncefs.wire.proto.TallyProto;
 import io.oncefs.wire.proto.UsageReply;
+import io.oncefs.wire.proto.UserLoadProto;
 
 /**
  * Converts usage, capacity, and lists of quotas and retentions to and from Protobuf. The paths are
@@ -132,5 +138,70 @@ final class UsageCodec {
   static MasterReply.Capacity read(CapacityReply reply) {
     return new MasterReply.Capacity(
         reply.getCapacityBytes(), reply.getFreeBytes(), reply.getChunkservers());
+  }
+
+  static PoliciesReply write(MasterReply.Policies reply) {
+    PoliciesReply.Builder to = PoliciesReply.newBuilder().setNext(reply.next());
+    for (MasterReply.PolicyEntry each : reply.entries()) {
+      to.addEntries(
+          PolicyEntryProto.newBuilder()
+              .setPath(each.path())
+              .setPolicy(PropertiesCodec.write(each.policy())));
+    }
+    return to.build();
+  }
+
+  static MasterReply.Policies read(PoliciesReply reply) {
+    return new MasterReply.Policies(
+        FieldChecks.list(
+            0,
+            Limits.PAGE_MAX,
+            "policies",
+            reply.getEntriesList(),
+            each ->
+                new MasterReply.PolicyEntry(
+                    each.getPath(), PropertiesCodec.read(each.getPolicy()))),
+        position(reply.getNext()));
+  }
+
+  static GatewayHeartbeatRequest write(MasterRequest.GatewayHeartbeat heartbeat) {
+    GatewayHeartbeatRequest.Builder to =
+        GatewayHeartbeatRequest.newBuilder()
+            .setAddress(heartbeat.address())
+            .setVersion(heartbeat.version());
+    for (UserLoad each : heartbeat.users()) {
+      to.addUsers(
+          UserLoadProto.newBuilder()
+              .setUser(each.user())
+              .setQueuedRequests(each.queuedRequests())
+              .setQueuedBytes(each.queuedBytes())
+              .setRequestsPerSecond(each.requestsPerSecond())
+              .setBytesPerSecond(each.bytesPerSecond())
+              .setRefusalsPerSecond(each.refusalsPerSecond()));
+    }
+    return to.build();
+  }
+
+  static MasterRequest.GatewayHeartbeat read(GatewayHeartbeatRequest from) {
+    return new MasterRequest.GatewayHeartbeat(
+        FieldChecks.address("the address of a gateway", from.getAddress()),
+        FieldChecks.text(Limits.NAME_BYTES_MAX, "a version", from.getVersion()),
+        FieldChecks.list(
+            0,
+            UserLoad.USERS_MAX,
+            "users",
+            from.getUsersList(),
+            each ->
+                new UserLoad(
+                    FieldChecks.text(Limits.NAME_BYTES_MAX, "a user", each.getUser()),
+                    each.getQueuedRequests(),
+                    each.getQueuedBytes(),
+                    rate(each.getRequestsPerSecond()),
+                    rate(each.getBytesPerSecond()),
+                    rate(each.getRefusalsPerSecond()))));
+  }
+
+  private static double rate(double sent) {
+    return Double.isFinite(sent) && sent > 0 ? sent : 0;
   }
 }

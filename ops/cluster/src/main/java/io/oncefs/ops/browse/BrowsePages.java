@@ -1,5 +1,6 @@
 package io.oncefs.ops.browse;
 
+import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.Page;
 import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.view.MasterView;
@@ -12,8 +13,12 @@ public final class BrowsePages {
 
   /** Returns the pages of a master that is starting, and adds the metrics that need a client. */
   public static Map<String, Page> addTo(MasterView master) {
-    ConsumerMetrics.publish(master);
-    return of(master);
+    ConsumerMetrics consumers = ConsumerMetrics.publish(master);
+    Map<String, Page> pages = of(master);
+    pages.put(
+        Route.CONSUMERS.path(),
+        query -> HttpResponse.json(200, Map.of("consumers", consumers.latest())));
+    return pages;
   }
 
   /** Returns the pages of a master. */
@@ -23,6 +28,7 @@ public final class BrowsePages {
     pages.put(Route.FILE.path(), new FileDetailsPage(master));
     pages.put(Route.FILE_CONTENT.path(), new FileContentPage(master));
     pages.putAll(UsagePages.of(master));
+    pages.putAll(FollowerPages.of(master));
     pages.put(Route.TRANSACTIONS.path(), TransactionPages.transactions(master));
     pages.put(Route.DECISIONS.path(), query -> TransactionPages.decisions(master));
     return pages;

@@ -63,21 +63,26 @@ final class ConsumerMetrics {
     this.master = master;
   }
 
-  static void publish(MasterView master) {
+  static ConsumerMetrics publish(MasterView master) {
     ConsumerMetrics metrics = new ConsumerMetrics(master);
     master.metrics().gauge("master.consumers", () -> (Gauge<Map<String, Number>>) metrics::read);
+    return metrics;
   }
 
-  private synchronized Map<String, Number> read() {
+  synchronized List<ConsumerLag> latest() {
     if (!master.log().leaderReady()) {
       consumers = List.of();
     } else if (!measuring && clock.nanos() - dueNanos >= 0) {
       measuring = true;
       measure();
     }
+    return consumers;
+  }
+
+  private synchronized Map<String, Number> read() {
     return Map.of(
         "known",
-        consumers.size(),
+        latest().size(),
         "blocked",
         consumers.stream().filter(each -> !each.problem().isEmpty()).count(),
         "lag-bytes",

@@ -10,9 +10,11 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.Tally;
+import io.oncefs.protocol.tier.TierStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +40,16 @@ final class UsagePages {
       long logicalBytes,
       long backlog,
       long damaged,
-      String error) {}
+      String error,
+      boolean code,
+      long savedBytes,
+      long degraded) {}
+
+  record PolicyRow(String path, String tier, long afterMs, boolean compress, String key) {}
 
   record KeyRow(String name, int version, String state, long chunks, String error) {}
 
-  private interface Listing {
+  interface Listing {
     Object page(CallerSession session, long after) throws PageFailure;
   }
 
@@ -55,10 +62,13 @@ final class UsagePages {
         Route.SNAPSHOTS.path(),
         paged(master, UsagePages::snapshots),
         Route.TIERS.path(),
-        paged(master, (session, after) -> tiers(session)));
+        paged(master, (session, after) -> tiers(session, master)),
+        Route.POLICIES.path(),
+        paged(master, UsagePages::policies));
   }
 
-  private static Map<String, Object> tiers(CallerSession session) throws PageFailure {
+  private static Map<String, Object> tiers(CallerSession session, MasterView master)
+      throws PageFailure {
     MasterReply.Tiers status = session.ask(new MasterRequest.ListTiers(), MasterReply.Tiers.class);
     List<TierRow> rows =
         status.tiers().stream()
@@ -72,7 +82,12 @@ final class UsagePages {
                         each.logicalBytes(),
                         each.backlogBytes(),
                         each.damaged(),
-                        each.error()))
+                        each.error(),
+                        each.tier().isCode(),
+                        savedBytes(each, master.replication()),
+                        Optional.ofNullable(each.tier().code())
+                            .map(master::degradedStripes)
+                            .orElse(0L)))
             .toList();
     List<KeyRow> keys =
         status.keys().stream()
@@ -88,7 +103,32 @@ final class UsagePages {
     return Map.of("tiers", rows, "keys", keys);
   }
 
-  private static Page paged(MasterView master, Listing listing) {
+  /**
+   * Returns the space on the chunkservers that a tier saves, if its chunks had that many replicas.
+   */
+  private static long savedBytes(TierStatus tier, int replication) {
+    return tier.logicalBytes() * replication - (tier.tier().isCode() ? tier.bytes() : 0);
+  }
+
+  private static Map<String, Object> policies(CallerSession session, long after)
+      throws PageFailure {
+    MasterReply.Policies page =
+        session.ask(new MasterRequest.ListPolicies(after), MasterReply.Policies.class);
+    List<PolicyRow> rows =
+        page.entries().stream()
+            .map(
+                each ->
+                    new PolicyRow(
+                        each.path(),
+                        each.policy().tier(),
+                        each.policy().afterMillis(),
+                        each.policy().compress(),
+                        each.policy().key()))
+            .toList();
+    return Map.of("policies", rows, "next", page.next());
+  }
+
+  static Page paged(MasterView master, Listing listing) {
     return new CallerPage(master) {
       @Override
       HttpResponse answer(Map<String, String> query, CallerSession session) throws PageFailure {

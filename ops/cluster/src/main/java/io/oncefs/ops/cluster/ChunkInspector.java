@@ -347,4 +347,10 @@ public final class ChunkInspector implements AutoCloseable {
     session.close();
     disconnect.run();
   }
+
+  /** Tells the leader that a gateway runs. */
+  public void announce(MasterRequest.GatewayHeartbeat heartbeat)
+      throws Failed, InterruptedException {
+    call(heartbeat, MasterReply.Noted.class);
+  }
 }

@@ -218,6 +218,20 @@ public final class DaemonSettings {
     return KeySettings.of(config.getConfig("oncefs.chunkserver"), clusterFile());
   }
 
+  /** Returns the paths of the files with secrets. They need not exist. */
+  public List<Path> secretFiles() {
+    return Stream.of(
+            tierCredentials(),
+            keys().file(),
+            keys().tokenFile(),
+            archive().credentialsFile(),
+            archive().keyFile())
+        .filter(each -> !each.isEmpty())
+        .distinct()
+        .map(Path::of)
+        .toList();
+  }
+
   /** Returns the file with the keys of the tiers' buckets, or an empty string if there is none. */
   private String tierCredentials() {
     String file = text(CHUNKSERVER + "tier-credentials");

@@ -3,6 +3,7 @@ package io.oncefs.ops.daemon;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.chunk.ChunkConfig;
+import io.oncefs.common.UserLoad;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminServer;
@@ -199,5 +200,13 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
     http.close();
     reloads.close();
     disks.close();
+  }
+
+  @Override
+  public List<UserLoad> loads() {
+    return UserLoad.sum(
+        disks.all().stream()
+            .flatMap(each -> each.server().stream())
+            .flatMap(each -> each.loads().stream()));
   }
 }

@@ -1,6 +1,7 @@
 package io.oncefs.ops.daemon;
 
 import com.codahale.metrics.MetricRegistry;
+import io.oncefs.common.UserLoad;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.master.MasterServer;
 import io.oncefs.master.archive.ArchiveSettings;
@@ -12,6 +13,7 @@ import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.model.LoggedDecision;
+import io.oncefs.master.service.Gateways;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.AdminGuard;
@@ -31,6 +33,7 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.security.User;
+import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.RealHost;
@@ -303,5 +306,26 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   @Override
   public @Nullable User retentionUserOrOwner(String path) {
     return server.retentionUserOrOwner(path);
+  }
+
+  @Override
+  public List<UserLoad> loads() {
+    return server.loads();
+  }
+
+  @Override
+  public List<Gateways.Gateway> gateways() {
+    return server.gateways();
+  }
+
+  @Override
+  public int replication() {
+    return server.config().defaults().replication();
+  }
+
+  @Override
+  public long degradedStripes(ErasureCode code) {
+    var status = server.status();
+    return status.counted() ? status.repair().degradedStripes().getOrDefault(code, 0L) : -1;
   }
 }

@@ -21,6 +21,11 @@ public enum Route {
       "/v1/disks",
       "The chunkserver's disks, with their state and append counters. A master collects those of"
           + " all chunkservers."),
+  LOAD(
+      Kind.PAGE,
+      "/v1/load",
+      "The requests, bytes and refusals of the 100 busiest users of this server. The leader adds"
+          + " those of the chunkservers and gateways."),
   LOG_LEVELS(Kind.PAGE, "/v1/log-levels", "The loggers that have a level of their own."),
   SET_LOG_LEVEL(
       Kind.ACTION, "/v1/log-levels/set", "Sets `?logger=NAME&level=LEVEL` until the server stops."),
@@ -55,6 +60,21 @@ public enum Route {
       Kind.MASTER_PAGE,
       "/v1/tiers",
       "The tiers and the keys, as `oncefs tier ls` and `oncefs key ls` show them."),
+  POLICIES(
+      Kind.MASTER_PAGE,
+      "/v1/policies",
+      "The storage policies that the caller may read, in pages like `/v1/usage`."),
+  FEEDS(Kind.MASTER_PAGE, "/v1/feeds", "The change feeds, as `oncefs feed ls` shows them."),
+  MIRRORS(
+      Kind.MASTER_PAGE, "/v1/mirrors", "The mirrors into this cluster, with their state and lag."),
+  CONSUMERS(
+      Kind.MASTER_PAGE,
+      "/v1/consumers",
+      "The consumers and their lags, as the leader last measured them."),
+  GATEWAYS(
+      Kind.MASTER_PAGE,
+      "/v1/gateways",
+      "The gateways that have reported to this master in the last ten minutes. Ask the leader."),
   RAFT_STATUS(
       Kind.MASTER_PAGE,
       "/raft/status",

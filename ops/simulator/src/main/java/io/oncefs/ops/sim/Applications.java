@@ -8,6 +8,7 @@ import io.oncefs.ops.sim.consume.ConsumerWorkload;
 import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.edit.FeedWorkload;
+import io.oncefs.ops.sim.flood.FloodWorkload;
 import io.oncefs.ops.sim.shared.SharedWriterWorkload;
 import io.oncefs.ops.sim.tier.RestoreWorkload;
 import io.oncefs.ops.sim.tier.TierWorkload;
@@ -54,6 +55,9 @@ final class Applications {
         scenario.has(Feature.CONSUMERS)
             ? add(new ConsumerWorkload(cluster, run, operations))
             : null;
+    if (scenario.has(Feature.FLOOD)) {
+      add(new FloodWorkload(cluster, run, operations));
+    }
     TierWorkload tiers = null;
     if (scenario.has(Feature.TIERS) || scenario.has(Feature.CODES)) {
       tiers = add(new TierWorkload(cluster, run, features, paths));

@@ -77,7 +77,12 @@ record Scenario(
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     for (Feature each : Feature.values()) {
       // A separate draw leaves the other seeds as they are, and with them the mutants they kill.
-      SplittableRandom draw = each == Feature.CONSUMERS ? new SplittableRandom(~seed) : random;
+      SplittableRandom draw =
+          switch (each) {
+            case CONSUMERS -> new SplittableRandom(~seed);
+            case FLOOD -> new SplittableRandom(~seed).split();
+            default -> random;
+          };
       if (draw.nextDouble() < each.chance) {
         features.add(each);
       }

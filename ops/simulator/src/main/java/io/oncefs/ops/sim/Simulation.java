@@ -83,6 +83,7 @@ public final class Simulation implements ActorWorkload.Run {
     this.cluster =
         new SimCluster(seed, SimulationPlan.MASTERS, scenario.servers(), scenario.faults(), faults);
     cluster.racks = scenario.racks();
+    cluster.smallQueues = scenario.has(Feature.FLOOD);
     cluster.archive = scenario.has(Feature.ARCHIVE) ? new SimArchive(cluster) : null;
     this.nemesis = new Nemesis(cluster, scenario.faults(), scenario.faultGapNanos());
     this.applications = new Applications(scenario, plan.operations(), cluster, this);

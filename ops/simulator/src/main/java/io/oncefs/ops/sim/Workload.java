@@ -112,6 +112,8 @@ public enum Workload {
   SHARED(0, 3, 0, 2, 500, 2, 50, 150),
   /** Two processes of one consumer compete. It runs only when it is named. */
   CONSUME(0, 2, 0, 2, 500, 2, 50, 150),
+  /** One user floods the servers beside a quiet one. It runs only when it is named. */
+  FLOOD(0, 0, 0, 2, 500, 2, 50, 150),
   /** Each seed draws its own features, faults and cluster. It runs only when it is named. */
   SWARM(0, 2, 0, 2, 500, 2, 50, 150);
 
@@ -236,6 +238,7 @@ public enum Workload {
       case EDITS_MIRROR -> editing(Feature.FEEDS, Feature.MIRROR);
       case SHARED -> EnumSet.of(Feature.SHARED_WRITERS);
       case CONSUME -> EnumSet.of(Feature.CONSUMERS);
+      case FLOOD -> EnumSet.of(Feature.FLOOD);
       case SWARM -> EnumSet.allOf(Feature.class);
     };
   }

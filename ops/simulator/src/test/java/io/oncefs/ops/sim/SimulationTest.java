@@ -43,6 +43,7 @@ class SimulationTest {
           new Seeds(Workload.BANK, 2, 30),
           new Seeds(Workload.SHARED, 2, 30),
           new Seeds(Workload.CONSUME, 2, 8),
+          new Seeds(Workload.FLOOD, 2, 8),
           new Seeds(Workload.UPGRADE, 2, 30),
           new Seeds(Workload.TIERS, 1, 15),
           new Seeds(Workload.CODES, 1, 15),

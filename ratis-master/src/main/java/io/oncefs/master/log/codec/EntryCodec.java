@@ -13,9 +13,11 @@ import io.oncefs.master.model.command.PlannedChunk;
 import io.oncefs.master.model.command.SealConfirmation;
 import io.oncefs.master.model.command.UncommittedParts;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Retention;
+import io.oncefs.wire.codec.MasterRequestCodec;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
 import java.util.List;
 
@@ -178,5 +180,10 @@ public final class EntryCodec {
         from.getReplication(),
         from.getReplicasList().stream().map(Part::readReplica).toList(),
         from.getApart());
+  }
+
+  /** Returns about how many bytes a change takes in an entry. */
+  public static int sizeOf(MasterRequest.Change change) {
+    return MasterRequestCodec.write(0, change).getSerializedSize();
   }
 }

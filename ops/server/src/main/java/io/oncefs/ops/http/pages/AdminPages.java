@@ -52,6 +52,10 @@ public final class AdminPages {
             HttpResponse.json(
                 200, allDisks.of(master.servers().stream().filter(ServerInfo::live).toList())));
     pages.put(Route.VERSIONS.path(), query -> HttpResponse.json(200, versions(master, client)));
+    pages.put(Route.LOAD.path(), new LoadPage(master, client));
+    pages.put(
+        Route.GATEWAYS.path(),
+        query -> HttpResponse.json(200, Map.of("gateways", master.gateways())));
     pages.put(Route.RECOVERY.path(), new RecoveryPage(master));
     pages.put(Route.HOME.path(), new LivePage(master));
     return pages;
@@ -61,6 +65,7 @@ public final class AdminPages {
   public static Map<String, Page> of(NodeView server) {
     Map<String, Page> pages = common(server);
     pages.put(Route.HOME.path(), new LivePage(server));
+    pages.put(Route.LOAD.path(), new LoadPage(server, null));
     pages.put(
         Route.DISKS.path(),
         query ->

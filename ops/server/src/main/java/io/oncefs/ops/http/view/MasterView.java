@@ -8,6 +8,7 @@ import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.model.LoggedDecision;
+import io.oncefs.master.service.Gateways;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply;
@@ -16,6 +17,7 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.security.User;
+import io.oncefs.protocol.tier.ErasureCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -99,5 +101,20 @@ public interface MasterView extends NodeView {
   /** See {@link io.oncefs.master.MasterServer#retentionUserOrOwner}. */
   default @Nullable User retentionUserOrOwner(String path) {
     return null;
+  }
+
+  /** Returns the gateways that report to this master. They report to the leader. */
+  default List<Gateways.Gateway> gateways() {
+    return List.of();
+  }
+
+  /** Returns the default number of replicas. */
+  int replication();
+
+  /**
+   * Returns how many stripes of a code lack a fragment, or -1 if this master has not counted them.
+   */
+  default long degradedStripes(ErasureCode code) {
+    return -1;
   }
 }

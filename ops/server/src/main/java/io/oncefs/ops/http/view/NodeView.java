@@ -1,6 +1,7 @@
 package io.oncefs.ops.http.view;
 
 import com.codahale.metrics.MetricRegistry;
+import io.oncefs.common.UserLoad;
 import io.oncefs.wire.security.Authenticator;
 import java.util.List;
 
@@ -33,5 +34,10 @@ public interface NodeView {
   /** Identifies the server's callers, and holds its certificates. */
   default Authenticator authenticator() {
     return Authenticator.NONE;
+  }
+
+  /** Returns what each user asks of this server, the busiest first. */
+  default List<UserLoad> loads() {
+    return List.of();
   }
 }

@@ -366,4 +366,9 @@ public final class SampleMaster implements MasterView {
   public AdminClient adminClient() {
     return new AdminClient(Credentials.PLAINTEXT);
   }
+
+  @Override
+  public int replication() {
+    return 3;
+  }
 }

@@ -34,7 +34,12 @@ public abstract class Actor {
   }
 
   final boolean isBusy() {
-    return busy;
+    return busy || hasCallInFlight();
+  }
+
+  /** Returns whether a call runs that {@link #act} did not start. */
+  protected boolean hasCallInFlight() {
+    return false;
   }
 
   protected final void next() {

@@ -9,6 +9,7 @@ import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.FaultHandler;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated client process. It has no disk, so a restart loses all its state. */
@@ -31,6 +32,8 @@ public final class SimClient extends SimNode {
   private @Nullable ChunkCalls chunkCalls;
   private @Nullable MasterCalls masterCalls;
   private @Nullable String user;
+  private UnaryOperator<ChunkCalls> chunkInterceptor = UnaryOperator.identity();
+  private UnaryOperator<MasterCalls> masterInterceptor = UnaryOperator.identity();
 
   SimClient(
       SimNetwork network,
@@ -75,9 +78,9 @@ public final class SimClient extends SimNode {
     if (user != null) {
       started.actAs(user);
     }
-    ChunkCalls calls = network.chunkCalls(started);
+    ChunkCalls calls = chunkInterceptor.apply(network.chunkCalls(started));
     chunkCalls = calls;
-    masterCalls = network.masterCalls(started);
+    masterCalls = masterInterceptor.apply(network.masterCalls(started));
     SessionSettings settings =
         new SessionSettings(REQUEST_NANOS, 2 * SECOND, 2 * SECOND, AHEAD_BYTES, WRITER_SETTINGS);
     session =
@@ -91,5 +94,12 @@ public final class SimClient extends SimNode {
     session = null;
     chunkCalls = null;
     masterCalls = null;
+  }
+
+  /** Wraps the calls of this client from its next start on. */
+  public void intercept(
+      UnaryOperator<ChunkCalls> toChunkservers, UnaryOperator<MasterCalls> toMasters) {
+    chunkInterceptor = toChunkservers;
+    masterInterceptor = toMasters;
   }
 }

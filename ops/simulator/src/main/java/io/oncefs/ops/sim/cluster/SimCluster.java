@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A simulated cluster of masters, chunkservers and clients on one event queue. */
 public final class SimCluster {
+  public static final int SMALL_QUEUE_REQUESTS = 128;
+
   private static final long ASK_NANOS = 1_000_000_000L;
 
   /** The id of the first cluster, which is the only one with tiers. */
@@ -62,6 +64,12 @@ public final class SimCluster {
    * The number of racks, to which the servers belong in turn; 0 for none. Set it before the start.
    */
   public int racks;
+
+  /**
+   * Whether the servers' queues have only {@link #SMALL_QUEUE_REQUESTS} places. Set it before they
+   * start.
+   */
+  public boolean smallQueues;
 
   /** The replicas that a server has verified on request, and found intact. */
   final Set<ReplicaKey> verified = new HashSet<>();

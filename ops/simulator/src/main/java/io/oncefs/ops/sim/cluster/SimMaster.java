@@ -91,7 +91,10 @@ public final class SimMaster extends SimNode {
             DEFAULTS,
             10_000,
             1_000,
-            new MaintenanceSettings(3_000, 12_000, 4, 10_000, SimServer.BALANCE_THRESHOLD));
+            new MaintenanceSettings(3_000, 12_000, 4, 10_000, SimServer.BALANCE_THRESHOLD),
+            cluster.smallQueues
+                ? SimCluster.SMALL_QUEUE_REQUESTS
+                : NodeSettings.QUEUED_CHANGES_MAX);
     MasterNode node =
         new MasterNode(
             settings,

@@ -6,6 +6,7 @@ import io.oncefs.chunk.core.context.DirectWriteSettings;
 import io.oncefs.chunk.core.context.WriterTableLimits;
 import io.oncefs.chunk.core.writers.WriterExpiry;
 import io.oncefs.chunk.engine.EngineMeter;
+import io.oncefs.chunk.engine.EngineSettings;
 import io.oncefs.chunk.engine.SharedWriterTableBudget;
 import io.oncefs.chunk.maintenance.ScrubSettings;
 import io.oncefs.chunk.store.ChunkStore;
@@ -245,6 +246,16 @@ public final class SimServer extends SimNode {
                     .withTables(TABLES)
                     .withDirectWrites(DIRECT_WRITES))
             .withTiers(TIERS);
+    if (cluster.smallQueues) {
+      EngineSettings engine = tuned.engine();
+      tuned =
+          tuned.withEngine(
+              new EngineSettings(
+                  engine.shards(),
+                  engine.readers(),
+                  engine.queueBytes(),
+                  SimCluster.SMALL_QUEUE_REQUESTS));
+    }
     return cluster.disksCorrupt ? tuned.withScrub(SCRUB) : tuned;
   }
 

@@ -192,7 +192,10 @@ public enum CoverageProbe {
   CONSUMER_INPUT_DELETED("an input of a consumer was deleted"),
   CONSUMER_CURSOR_TRIMMED("a cursor file was trimmed after a checkpoint"),
   CONSUMER_PROMOTED("a consumer continued on a promoted mirror"),
-  CONSUMER_AHEAD_OF_COPY("a consumer had read bytes that a promoted copy lacks");
+  CONSUMER_AHEAD_OF_COPY("a consumer had read bytes that a promoted copy lacks"),
+  // Only the flood reaches the branches from here on.
+  FLOOD_APPEND_REFUSED("a chunkserver refused an append beyond its user's share"),
+  FLOOD_CHANGE_REFUSED("a master refused a change beyond its user's share");
 
   private static final NavigableMap<CoverageProbe, Feature> FIRST_OF_FEATURE =
       new TreeMap<>(
@@ -207,7 +210,8 @@ public enum CoverageProbe {
               Map.entry(FEED_RESUMED, Feature.FEEDS),
               Map.entry(MIRROR_TAKEN_OVER, Feature.MIRROR),
               Map.entry(TRANSFER_DUPLICATE, Feature.BANK),
-              Map.entry(CONSUMER_OVERTAKEN, Feature.CONSUMERS)));
+              Map.entry(CONSUMER_OVERTAKEN, Feature.CONSUMERS),
+              Map.entry(FLOOD_APPEND_REFUSED, Feature.FLOOD)));
 
   private final String description;
 

@@ -40,7 +40,9 @@ public enum Feature {
   /** The leader keeps an archive, which fails now and then. A restore uses it. */
   ARCHIVE(0.5),
   /** Two processes of one consumer copy records, and continue on the mirror if there is one. */
-  CONSUMERS(0.4);
+  CONSUMERS(0.4),
+  /** One user floods the servers, whose queues are small, and another one must never be refused. */
+  FLOOD(0.1);
 
   /** The modelled files with all kinds of change. */
   public static final Set<Feature> EDITING =

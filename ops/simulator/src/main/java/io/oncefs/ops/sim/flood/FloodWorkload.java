@@ -1,0 +1,157 @@
+package io.oncefs.ops.sim.flood;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.file.FileOptions;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.ChunkCalls;
+import io.oncefs.protocol.rpc.MasterCalls;
+import io.oncefs.storage.rocksdb.buffer.BufferedChunk.Run;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Two users append to one file and change its directory. One sends each request more often than a
+ * queue has places. The other must never be refused for overload, and no record may be lost or
+ * doubled.
+ */
+public final class FloodWorkload extends ActorWorkload {
+  static final String DIRECTORY = "/flood";
+
+  private static final String PATH = DIRECTORY + "/log";
+  private static final int ATTEMPTS_MAX = 12;
+  private static final int COPIES = SimCluster.SMALL_QUEUE_REQUESTS + 32;
+  private static final int FLOODER = -1;
+  private static final int QUIET = -2;
+  private static final int OPEN_TO_ALL = Integer.parseInt("777", 8);
+
+  final Set<String> acknowledged = new TreeSet<>();
+
+  private int records;
+  private @Nullable FileId file;
+  private @Nullable Sender quiet;
+
+  public FloodWorkload(SimCluster cluster, Run run, int attempts) {
+    super(cluster, run, Math.min(attempts, ATTEMPTS_MAX));
+  }
+
+  FileId file() {
+    return Objects.requireNonNull(file);
+  }
+
+  String nextRecord() {
+    return "record " + ++records;
+  }
+
+  @Override
+  public void setUp(SimClient client) {
+    FileOptions options = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
+    file = change(client, id -> new MasterRequest.CreateFile(id, PATH, options, true, true)).file();
+    for (String each : List.of(DIRECTORY, PATH)) {
+      change(client, id -> new FileChange.SetPermission(id, each, "", "", OPEN_TO_ALL));
+    }
+    addUser("quiet", QUIET);
+    addUser("flooder", FLOODER);
+  }
+
+  @Override
+  protected List<Actor> actors(SimClient client, int index) {
+    if (index == QUIET) {
+      client.intercept(this::watched, this::watched);
+      quiet = new Sender(this, client, null);
+      return List.of(quiet);
+    } else if (index == FLOODER) {
+      client.intercept(this::repeated, this::repeated);
+      return List.of(new Sender(this, client, quiet));
+    }
+    return List.of();
+  }
+
+  private ChunkCalls repeated(ChunkCalls calls) {
+    return (to, request, timeoutNanos, listener) -> {
+      calls.call(to, request, timeoutNanos, listener);
+      for (int i = 0; i < COPIES && request instanceof ChunkRequest.Append; i++) {
+        calls.call(to, request, timeoutNanos, counting(CoverageProbe.FLOOD_APPEND_REFUSED));
+      }
+    };
+  }
+
+  private MasterCalls repeated(MasterCalls calls) {
+    return (address, request, timeoutNanos, listener) -> {
+      calls.call(address, request, timeoutNanos, listener);
+      for (int i = 0; i < COPIES && request instanceof MasterRequest.Change; i++) {
+        calls.call(address, request, timeoutNanos, counting(CoverageProbe.FLOOD_CHANGE_REFUSED));
+      }
+    };
+  }
+
+  private <R> CallListener<R> counting(CoverageProbe probe) {
+    return CallListener.of(
+        reply -> {
+          if (isOverload(reply)) {
+            cluster.coverage().counts().hit(probe);
+          }
+        },
+        (failure, detail) -> {});
+  }
+
+  private ChunkCalls watched(ChunkCalls calls) {
+    return (to, request, timeoutNanos, listener) ->
+        calls.call(to, request, timeoutNanos, neverRefused(request, listener));
+  }
+
+  private MasterCalls watched(MasterCalls calls) {
+    return (address, request, timeoutNanos, listener) ->
+        calls.call(address, request, timeoutNanos, neverRefused(request, listener));
+  }
+
+  private <R> CallListener<R> neverRefused(Object request, CallListener<R> listener) {
+    return CallListener.of(
+        reply -> {
+          if (isOverload(reply)) {
+            run.anomaly("the quiet user's " + request + " got " + reply);
+          }
+          listener.onReply(reply);
+        },
+        listener::onFailure);
+  }
+
+  private static boolean isOverload(Object reply) {
+    return (reply instanceof ChunkReply.Refused refused
+            && refused.code() == ChunkReply.Refused.Code.OVERLOADED)
+        || (reply instanceof MasterReply.Failed failed && failed.message().contains("overloaded"));
+  }
+
+  @Override
+  public void settle(SimClient client) {
+    seal(client, PATH);
+  }
+
+  @Override
+  public void check(SimClient client) {
+    List<String> stored = new String(read(client, file()), UTF_8).lines().toList();
+    if (!stored.containsAll(acknowledged) || Set.copyOf(stored).size() < stored.size()) {
+      run.anomaly(PATH + " has " + stored + " after the acknowledgement of " + acknowledged);
+    }
+  }
+
+  @Override
+  public void deleteAll(SimClient client) {
+    delete(client, DIRECTORY);
+  }
+}

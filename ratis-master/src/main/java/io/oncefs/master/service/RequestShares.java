@@ -1,0 +1,101 @@
+package io.oncefs.master.service;
+
+import io.oncefs.common.UserLoad;
+import io.oncefs.master.log.codec.EntryCodec;
+import io.oncefs.protocol.FileChange.PutFile;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.FairShares;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits the requests of users to a master. Each kind of request has a limit that fits into the
+ * queue behind it, so a user who is held to a fair share here cannot fill that queue. Thread-safe.
+ */
+final class RequestShares {
+  private static final long LOGGED_BYTES_MAX = 24 << 20;
+  private static final int READS_MAX = 16_384;
+
+  private final FairShares changes;
+  private final FairShares smallFiles;
+  private final FairShares tails;
+  private final FairShares transactions;
+  private final FairShares reads;
+  private final FairShares watchers;
+
+  RequestShares(Clock clock, int queuedChangesMax) {
+    // The first three kinds share the queue of the log.
+    this.changes = FairShares.ofQueue(clock, LOGGED_BYTES_MAX, queuedChangesMax / 2);
+    this.smallFiles = FairShares.ofQueue(clock, SmallFileWriter.BYTES_MAX, queuedChangesMax / 4);
+    this.tails = FairShares.ofQueue(clock, Long.MAX_VALUE, queuedChangesMax / 4);
+    this.transactions = FairShares.ofQueue(clock, RoundCoordinator.BYTES_MAX, Integer.MAX_VALUE);
+    this.reads = FairShares.ofQueue(clock, Long.MAX_VALUE, READS_MAX);
+    this.watchers = FairShares.ofQueue(clock, Long.MAX_VALUE, FeedPolls.WAITING_MAX);
+  }
+
+  /** Serves a request with an answer that releases its room, or refuses it. */
+  void admit(
+      String user,
+      MasterRequest sent,
+      Consumer<MasterReply> answer,
+      Consumer<Consumer<MasterReply>> serve) {
+    MasterRequest request = sent instanceof MasterRequest.Witnessed read ? read.query() : sent;
+    FairShares queue = user.equals(FairShares.NO_USER) ? null : queueOf(request);
+    if (queue == null) {
+      serve.accept(answer);
+      return;
+    }
+    long bytes = bytesOf(request);
+    if (queue.tryAcquire(user, bytes)) {
+      serve.accept(
+          reply -> {
+            queue.release(user, bytes);
+            answer.accept(reply);
+          });
+    } else {
+      answer.accept(
+          new Failed(
+              Code.UNAVAILABLE,
+              "the master is overloaded, and has no room for further requests of " + user));
+    }
+  }
+
+  /** Returns null for the requests that are answered at once, or that only administrators send. */
+  private @Nullable FairShares queueOf(MasterRequest request) {
+    if (request instanceof CommitSmallTransaction) {
+      return transactions;
+    } else if (request instanceof PutFile put && put.content().length() > 0) {
+      return smallFiles;
+    } else if (request instanceof MasterRequest.Change) {
+      return changes;
+    } else if (request instanceof MasterRequest.OpenTail
+        || request instanceof MasterRequest.SealChunk) {
+      return tails;
+    } else if (request instanceof MasterRequest.ReadFeed read && read.waitMillis() > 0) {
+      return watchers;
+    }
+    return request instanceof MasterRequest.Query ? reads : null;
+  }
+
+  private static long bytesOf(MasterRequest request) {
+    if (request instanceof CommitSmallTransaction commit) {
+      return RoundCoordinator.costOf(commit);
+    } else if (request instanceof PutFile put && put.content().length() > 0) {
+      return SmallFileWriter.costOf(put);
+    }
+    return request instanceof MasterRequest.Change change ? EntryCodec.sizeOf(change) : 0;
+  }
+
+  List<UserLoad> loads() {
+    return UserLoad.sum(
+        Stream.of(changes, smallFiles, tails, transactions, reads, watchers)
+            .flatMap(FairShares::loads));
+  }
+}

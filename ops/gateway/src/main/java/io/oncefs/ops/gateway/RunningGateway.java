@@ -4,18 +4,23 @@ import com.codahale.metrics.MetricRegistry;
 import io.oncefs.client.ClientClosed;
 import io.oncefs.client.Interrupted;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.common.UserLoad;
+import io.oncefs.common.config.MasterList;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.gateway.protocol.GatewayServer;
 import io.oncefs.ops.gateway.protocol.S3Servlet;
 import io.oncefs.ops.gateway.store.Appends;
 import io.oncefs.ops.gateway.stream.http.StreamHandler;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminServer;
+import io.oncefs.ops.http.BuildVersion;
 import io.oncefs.ops.http.health.SecurityStatus;
 import io.oncefs.ops.http.pages.AdminPages;
 import io.oncefs.ops.http.view.ReadinessCheck;
 import io.oncefs.ops.s3.Gateway;
 import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.protocol.CallContext.Role;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -33,6 +38,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +48,7 @@ final class RunningGateway implements Gateway {
   private static final Logger LOG = LoggerFactory.getLogger(RunningGateway.class);
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration STREAMS_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(10);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
   private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofHours(1);
@@ -57,6 +65,7 @@ final class RunningGateway implements Gateway {
   private final LifecycleScan lifecycle;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private volatile long answeredNanos = started - SILENCE_MAX.toNanos();
+  private volatile Supplier<Stream<UserLoad>> loads = Stream::empty;
   private volatile String problem = "the masters do not answer";
 
   RunningGateway(GatewaySettings settings, String configuration) throws IOException {
@@ -129,6 +138,7 @@ final class RunningGateway implements Gateway {
             new GatewayServer.Service(
                 "streams", streams, StreamHandler::refuse, StreamHandler.CONNECTIONS_MAX)));
     opened.push(streams::endLiveReads);
+    loads = () -> Stream.concat(servlet.loads(), streams.loads());
     opened.push(
         AdminServer.start(
             settings.bind(),
@@ -140,6 +150,10 @@ final class RunningGateway implements Gateway {
     SecurityStatus.publish(this, host.clock());
     repeat("gateway-certificates", TICK, () -> authenticator.credentials().reload());
     repeat("gateway-probe", TICK, this::probe);
+    ChunkInspector masters =
+        ChunkInspector.connect(MasterList.parse(settings.masters()), authenticator.credentials());
+    opened.push(masters);
+    repeat("gateway-heartbeat", HEARTBEAT_INTERVAL, () -> announce(masters));
     repeat("gateway-streams", STREAMS_INTERVAL, streams::maintain);
     repeat("gateway-stream-expiry", SWEEP_INTERVAL, () -> sweep(streams));
     repeat(
@@ -181,6 +195,22 @@ final class RunningGateway implements Gateway {
     } catch (OnceFsException failed) {
       problem = String.valueOf(failed.getMessage());
     }
+  }
+
+  private void announce(ChunkInspector masters) {
+    try {
+      masters.announce(
+          new MasterRequest.GatewayHeartbeat(address(), BuildVersion.current(), loads()));
+    } catch (ChunkInspector.Failed failed) {
+      LOG.debug("the leader has not taken the heartbeat: {}", failed.getMessage());
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public List<UserLoad> loads() {
+    return UserLoad.sum(loads.get());
   }
 
   private void expireUploads() {

@@ -2,6 +2,8 @@ package io.oncefs.ops.gateway;
 
 import static io.oncefs.ops.gateway.SdkClients.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
 import io.oncefs.client.FileInfo;
@@ -21,14 +23,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -335,7 +341,10 @@ class LifecycleTest {
       s3.putBucketCors(it -> it.bucket(bucket).corsConfiguration(all -> all.corsRules(cors)));
     }
     assertEquals(
-        expireAllAfterADay(), ben.getBucketLifecycleConfiguration(it -> it.bucket(bucket)).rules());
+        expireAllAfterADay(),
+        ben.getBucketLifecycleConfiguration(it -> it.bucket(bucket)).rules().stream()
+            .map(each -> each.toBuilder().id(null).build())
+            .toList());
     assertEquals(cors, ben.getBucketCors(it -> it.bucket(bucket)).corsRules());
     CLUSTER.admin.chmod("/" + bucket, SecureCluster.mode("700"));
     assertEquals(1, one.rules().corsRules(ObjectPath.ofBucket("/", bucket)).size());
@@ -426,5 +435,89 @@ class LifecycleTest {
           return true;
         });
     assertEquals(Set.of("a/bad"), keys());
+  }
+
+  @Test
+  void responsesSayWhenTheModelExpiresAnObject() throws IOException {
+    createBucket("announced", "ann");
+    int announced = 0;
+    for (int round = 0; round < 8; round++) {
+      List<Rule> rules = List.of(randomRule(), randomRule(), randomRule());
+      setRules(ann, rules.stream().map(Rule::toSdk).toList());
+      for (String key : List.of("0", "a/0", "a/b/0")) {
+        put(key, 1 + random.nextInt(5), random.nextBoolean());
+        Optional<Instant> due =
+            Stream.iterate(now.minus(DAY.multipliedBy(30)), day -> day.plus(DAY))
+                .limit(100)
+                .filter(
+                    day -> rules.stream().anyMatch(each -> each.expires(key, model.get(key), day)))
+                .findFirst();
+        String header = ann.headObject(it -> it.bucket(bucket).key(key)).expiration();
+        assertEquals(
+            due,
+            Optional.ofNullable(header)
+                .map(
+                    each ->
+                        Instant.from(
+                            DateTimeFormatter.RFC_1123_DATE_TIME.parse(each.split("\"", -1)[1]))));
+        announced += header == null ? 0 : 1;
+      }
+    }
+    assertTrue(announced > 3);
+  }
+
+  @Test
+  void everyWriteNamesItsRuleAndTerraformsHeaderIsKept() throws IOException {
+    createBucket("named", "ann");
+    LifecycleRule rule =
+        expireAllAfterADay().get(0).toBuilder()
+            .id("a \"b\"")
+            .abortIncompleteMultipartUpload(after -> after.daysAfterInitiation(2))
+            .build();
+    ann.putBucketLifecycleConfiguration(
+        it ->
+            it.bucket(bucket)
+                .transitionDefaultMinimumObjectSize("varies_by_storage_class")
+                .lifecycleConfiguration(all -> all.rules(rule)));
+    assertEquals(
+        "varies_by_storage_class",
+        ann.getBucketLifecycleConfiguration(it -> it.bucket(bucket))
+            .transitionDefaultMinimumObjectSizeAsString());
+    var upload = ann.createMultipartUpload(it -> it.bucket(bucket).key("parts"));
+    assertEquals(
+        upload.abortDate(),
+        ann.listParts(it -> it.bucket(bucket).key("parts").uploadId(upload.uploadId()))
+            .abortDate());
+    assertEquals("a%20%22b%22", upload.abortRuleId());
+    String etag =
+        ann.uploadPart(
+                it -> it.bucket(bucket).key("parts").uploadId(upload.uploadId()).partNumber(1),
+                RequestBody.fromString("x"))
+            .eTag();
+    for (String header :
+        Arrays.asList(
+            ann.putObject(it -> it.bucket(bucket).key("put"), RequestBody.fromString("x"))
+                .expiration(),
+            ann.copyObject(
+                    it ->
+                        it.sourceBucket(bucket)
+                            .sourceKey("put")
+                            .destinationBucket(bucket)
+                            .destinationKey("copy"))
+                .expiration(),
+            ann.completeMultipartUpload(
+                    it ->
+                        it.bucket(bucket)
+                            .key("parts")
+                            .uploadId(upload.uploadId())
+                            .multipartUpload(
+                                all -> all.parts(part -> part.partNumber(1).eTag(etag))))
+                .expiration())) {
+      assertTrue(
+          String.valueOf(header).endsWith("00:00:00 GMT\", rule-id=\"a%20%22b%22\""), header);
+    }
+    setRules(ann, expireAllAfterADay());
+    assertFalse(
+        ann.getBucketLifecycleConfiguration(it -> it.bucket(bucket)).rules().get(0).id().isEmpty());
   }
 }

@@ -5,6 +5,7 @@ import static io.oncefs.ops.gateway.StreamClient.offsetOf;
 import static io.oncefs.ops.gateway.StreamClient.producer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.FileInfo;
@@ -18,6 +19,7 @@ import io.oncefs.ops.s3.Gateway;
 import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.ops.testbed.TestCluster;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -470,5 +472,79 @@ class StreamsTest {
     assertEquals("attachment", header(read, "Content-Disposition"));
     assertTrue(header(read, "Content-Security-Policy").startsWith("sandbox;"));
     assertEquals(List.of("größe+1"), fs.list("/bad").stream().map(FileInfo::name).toList());
+  }
+
+  /** Returns the text of the data events, as a browser joins their lines. */
+  private static String textOf(String events) {
+    return Stream.of(events.split("\n\n", -1))
+        .filter(each -> each.startsWith("event: data"))
+        .map(
+            each ->
+                each.lines()
+                    .filter(line -> line.startsWith("data:"))
+                    .map(line -> line.replaceFirst("^data: ?", ""))
+                    .collect(Collectors.joining("\n")))
+        .collect(Collectors.joining());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "ISO-8859-1", "windows-1252"})
+  void textArrivesTheSameWhereverItsAppendsEnd(String charset) throws Exception {
+    Random random = new Random(1);
+    String path = "/charsets/" + charset;
+    String text =
+        random
+            .ints(200, 0, 7)
+            .mapToObj(at -> "\r\r\n a\u00e9\u00c3".substring(at, at + 1))
+            .collect(Collectors.joining());
+    byte[] bytes = text.getBytes(Charset.forName(charset));
+    assertEquals(201, a.status("PUT", path, "", TEXT + "; charset=" + charset));
+    StringBuilder resumed = new StringBuilder();
+    String id = "-1";
+    for (int at = 0; at < bytes.length; ) {
+      int end = Math.min(bytes.length, at + 1 + random.nextInt(12));
+      fs.append(path, Arrays.copyOfRange(bytes, at, end));
+      at = end;
+      try (Stream<String> lines =
+          b.start(
+                  "GET",
+                  path + "?offset=-1&live=sse",
+                  "",
+                  HttpResponse.BodyHandlers.ofLines(),
+                  "Last-Event-ID: " + id)
+              .join()
+              .body()) {
+        String events =
+            lines
+                .takeWhile(line -> !line.contains("streamNextOffset"))
+                .collect(Collectors.joining("\n"));
+        resumed.append(textOf(events));
+        id =
+            events
+                .lines()
+                .filter(line -> line.startsWith("id: "))
+                .map(line -> line.substring(4))
+                .findFirst()
+                .orElse(id);
+      }
+    }
+    fs.finish(path);
+    String last = b.send("GET", path + "?offset=-1&live=sse", "", "Last-Event-ID: " + id).body();
+    String whole = a.get(path + "?offset=-1&live=sse").body();
+    assertEquals(text.replaceAll("\r\n?", "\n"), resumed + textOf(last));
+    assertEquals(text.replaceAll("\r\n?", "\n"), textOf(whole));
+    assertFalse(whole.contains("id: "));
+    assertEquals(
+        204,
+        a.status(
+            "GET", path + "?offset=-1&live=sse", "", "Last-Event-ID: " + offsetOf(a.get(path))));
+  }
+
+  @Test
+  void textInAnotherMultiByteCharacterSetIsSentAsBase64() {
+    assertEquals(201, a.status("PUT", "/charsets/wide", "ab", TEXT + "; charset=utf-16", CLOSE));
+    HttpResponse<String> events = a.get("/charsets/wide?offset=-1&live=sse");
+    assertEquals("base64", header(events, "Stream-SSE-Data-Encoding"));
+    assertEquals("YWI=", textOf(events.body()));
   }
 }

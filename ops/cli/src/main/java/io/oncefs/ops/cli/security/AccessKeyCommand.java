@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
 /** {@code access-key}: manages the access keys of the S3 gateways. */
 @Command(
     name = "access-key",
+    subcommands = SignUrlCommand.class,
     mixinStandardHelpOptions = true,
     description = "Manages the access keys of the S3 gateways. Only administrators may do this.")
 public final class AccessKeyCommand {

@@ -41,16 +41,27 @@ final class Dispatcher {
       }
       case ListObjectVersions -> exchange.send(new Listings(exchange).versions());
       case ListMultipartUploads -> exchange.send(new Listings(exchange).uploads());
-      case ListParts -> exchange.send(new Listings(exchange).parts());
+      case ListParts -> {
+        Xml parts = new Listings(exchange).parts();
+        LifecycleHeaders.addAbort(exchange, exchange.request.parameter("uploadId"));
+        exchange.send(parts);
+      }
       case UploadPartCopy -> exchange.send(new PartWrites(exchange).copy());
       case GetBucketCors -> getRules(exchange, BucketRules.Kind.CORS, Code.NoSuchCORSConfiguration);
       case GetBucketLifecycleConfiguration ->
           getRules(exchange, BucketRules.Kind.LIFECYCLE, Code.NoSuchLifecycleConfiguration);
       case PutBucketCors ->
-          rules.put(exchange.caller, exchange.bucket(), BucketRules.Kind.CORS, Xml.parse(body));
-      case PutBucketLifecycleConfiguration ->
           rules.put(
-              exchange.caller, exchange.bucket(), BucketRules.Kind.LIFECYCLE, Xml.parse(body));
+              exchange.caller, exchange.bucket(), BucketRules.Kind.CORS, Xml.parse(body), null);
+      case PutBucketLifecycleConfiguration ->
+          exchange.response.setHeader(
+              LifecycleHeaders.MINIMUM_SIZE,
+              rules.put(
+                  exchange.caller,
+                  exchange.bucket(),
+                  BucketRules.Kind.LIFECYCLE,
+                  Xml.parse(body),
+                  exchange.request.header(LifecycleHeaders.MINIMUM_SIZE)));
       case DeleteBucketCors -> deleteRules(exchange, BucketRules.Kind.CORS);
       case DeleteBucketLifecycle -> deleteRules(exchange, BucketRules.Kind.LIFECYCLE);
       case GetBucketEncryption -> {
@@ -74,11 +85,14 @@ final class Dispatcher {
 
   private void getRules(Exchange exchange, BucketRules.Kind kind, Code ifMissing)
       throws IOException {
-    exchange.send(
+    BucketRules.Stored stored =
         rules
             .get(exchange.caller, exchange.bucket(), kind)
-            .orElseThrow(() -> new S3Error(ifMissing, "The bucket has no such rules."))
-            .xml());
+            .orElseThrow(() -> new S3Error(ifMissing, "The bucket has no such rules."));
+    if (kind == BucketRules.Kind.LIFECYCLE) {
+      exchange.response.setHeader(LifecycleHeaders.MINIMUM_SIZE, stored.minimumSize());
+    }
+    exchange.send(stored.xml());
   }
 
   private void deleteRules(Exchange exchange, BucketRules.Kind kind) throws IOException {

@@ -2,6 +2,7 @@ package io.oncefs.ops.gateway.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.ops.gateway.store.BucketRules;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.store.Content;
 import io.oncefs.ops.gateway.store.ObjectPath;
@@ -26,6 +27,7 @@ final class Exchange implements AutoCloseable {
   final HttpServletResponse response;
   final Caller caller;
   final Payload payload;
+  final BucketRules rules;
 
   /** The directory of the buckets. */
   final String root;
@@ -39,7 +41,9 @@ final class Exchange implements AutoCloseable {
       Operation operation,
       HttpServletResponse response,
       Caller caller,
-      Payload payload) {
+      Payload payload,
+      BucketRules rules) {
+    this.rules = rules;
     this.root = root;
     this.request = request;
     this.operation = operation;

@@ -290,6 +290,7 @@ final class FileBlobStore implements BlobStore {
     Digests digests =
         call(() -> exchange.operation == Operation.AppendObject ? append(object) : put(object));
     confirmChecksum(exchange.payload);
+    LifecycleHeaders.addExpiration(exchange);
     return SdkResponses.putResponse(digests.etag());
   }
 
@@ -345,6 +346,7 @@ final class FileBlobStore implements BlobStore {
                         object(copy.destinationBucket(), copy.destinationKey()),
                         request.copiedHeaders(),
                         request.preconditions("")));
+    LifecycleHeaders.addExpiration(exchange);
     return SdkResponses.copyResponse(info.digests().etag(), info.modified());
   }
 
@@ -422,6 +424,7 @@ final class FileBlobStore implements BlobStore {
                         Objects.requireNonNullElse(request.checksumAlgorithmAsString(), ""),
                         MpuChecksums.FULL_OBJECT.equals(request.checksumTypeAsString()),
                         exchange.request.storedHeaders()));
+    LifecycleHeaders.addAbort(exchange, id);
     return new MultipartUpload(id, request);
   }
 

@@ -149,6 +149,7 @@ final class ObjectReads {
               }
             });
     response.setHeader("Accept-Ranges", "bytes");
+    LifecycleHeaders.addExpiration(exchange, info);
     response.setContentType(
         headers.getOrDefault("content-type", ContentMetadata.DEFAULT_CONTENT_TYPE));
     for (String name : CONTENT_HEADERS) {

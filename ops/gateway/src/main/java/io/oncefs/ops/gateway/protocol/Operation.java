@@ -21,7 +21,8 @@ enum Operation {
   PutBucketCors("PUT", Target.BUCKET, "cors", "", ""),
   DeleteBucketCors("DELETE", Target.BUCKET, "cors", "", ""),
   GetBucketLifecycleConfiguration("GET", Target.BUCKET, "lifecycle", "", ""),
-  PutBucketLifecycleConfiguration("PUT", Target.BUCKET, "lifecycle", "", ""),
+  PutBucketLifecycleConfiguration(
+      "PUT", Target.BUCKET, "lifecycle", "", LifecycleHeaders.MINIMUM_SIZE),
   DeleteBucketLifecycle("DELETE", Target.BUCKET, "lifecycle", "", ""),
   ListObjectVersions(
       "GET",

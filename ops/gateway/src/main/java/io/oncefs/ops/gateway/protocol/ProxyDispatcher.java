@@ -106,6 +106,9 @@ final class ProxyDispatcher {
           }
         };
     proxy.doHandle(exchange.proxied, exchange.proxied, buffered, body, null);
+    if (exchange.response.getStatus() == HttpServletResponse.SC_OK) {
+      LifecycleHeaders.addExpiration(exchange);
+    }
     String url = StringUtil.sanitizeXmlString(exchange.request.http().getRequestURL().toString());
     exchange
         .response

@@ -1,6 +1,7 @@
 package io.oncefs.ops.gateway.protocol;
 
 import com.codahale.metrics.MetricRegistry;
+import io.oncefs.common.UserLoad;
 import io.oncefs.ops.gateway.store.Appends;
 import io.oncefs.ops.gateway.store.BucketRules;
 import io.oncefs.ops.gateway.store.Caller;
@@ -8,6 +9,7 @@ import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.FairShares;
 import io.oncefs.wire.security.Audit;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -15,6 +17,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Takes each request through authentication and dispatch, and answers a failure with an S3 error.
@@ -28,6 +31,8 @@ public final class S3Servlet extends HttpServlet {
   private final Audit audit;
   private final CrossOrigin crossOrigin;
   private final Dispatcher dispatcher;
+  private final BucketRules rules;
+  private final FairShares threads;
 
   /**
    * Creates the servlet.
@@ -48,6 +53,8 @@ public final class S3Servlet extends HttpServlet {
     this.clock = clock;
     this.metrics = new GatewayMetrics(metrics);
     this.audit = audit;
+    this.rules = rules;
+    this.threads = FairShares.ofPool(clock, Long.MAX_VALUE, GatewayServer.THREADS_MAX);
     this.crossOrigin = new CrossOrigin(root, rules);
     this.dispatcher = new Dispatcher(new ProxyDispatcher(root, appends), rules);
   }
@@ -58,6 +65,7 @@ public final class S3Servlet extends HttpServlet {
     RequestBody body = new RequestBody(http);
     Operation operation = null;
     Caller caller = null;
+    Runnable release = () -> {};
     Map<String, String> corsHeaders = Map.of();
     try {
       S3Request request = new S3Request(http);
@@ -75,6 +83,7 @@ public final class S3Servlet extends HttpServlet {
       Signature signature = anonymous ? null : Signature.of(request);
       AccessKey key = signature == null ? null : authenticator.authenticate(signature);
       caller = callers.acquire(key);
+      release = admit(key == null ? FairShares.NO_USER : key.user(), http);
       operation =
           Operation.of(http.getMethod(), request.target(), request.parameters(), request.headers());
       Payload payload =
@@ -84,7 +93,8 @@ public final class S3Servlet extends HttpServlet {
               signature,
               key == null ? "" : key.secret(),
               operation != Operation.CompleteMultipartUpload);
-      try (Exchange exchange = new Exchange(root, request, operation, response, caller, payload)) {
+      try (Exchange exchange =
+          new Exchange(root, request, operation, response, caller, payload, rules)) {
         dispatcher.dispatch(exchange);
       }
     } catch (IOException | RuntimeException failure) {
@@ -97,12 +107,28 @@ public final class S3Servlet extends HttpServlet {
       }
       error.send(http, response, corsHeaders);
     } finally {
+      release.run();
       if (caller != null) {
         callers.release(caller);
       }
       metrics.record(
           operation == null ? "Other" : operation.name(), response, body, clock.nanos() - start);
     }
+  }
+
+  /** Returns the action that ends the request's share of the threads. */
+  private Runnable admit(String user, HttpServletRequest http) throws S3Error {
+    long bytes = Math.max(0, Math.min(http.getContentLengthLong(), Integer.MAX_VALUE));
+    if (!threads.tryAcquire(user, bytes)) {
+      throw new S3Error(
+          S3Error.Code.SlowDown,
+          "You have more than a fair share of the gateway's requests in progress.");
+    }
+    return () -> threads.release(user, bytes);
+  }
+
+  public Stream<UserLoad> loads() {
+    return threads.loads();
   }
 
   /** A form has its signature in the body, so it would otherwise be refused as unsigned. */

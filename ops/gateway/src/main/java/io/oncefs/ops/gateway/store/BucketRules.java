@@ -2,6 +2,8 @@ package io.oncefs.ops.gateway.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotADirectory;
@@ -13,12 +15,16 @@ import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.protocol.mirror.BucketRuleFiles;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the CORS and lifecycle rules of buckets, with the gateway's own identity.
@@ -37,6 +43,12 @@ import java.util.regex.Matcher;
 public final class BucketRules {
   private static final String ATTRIBUTE = "rules";
   private static final int DOCUMENT_BYTES_MAX = 60 << 10;
+  private static final String MINIMUM_SIZE = "transition-minimum-size";
+  private static final List<String> MINIMUM_SIZES =
+      List.of("all_storage_classes_128K", "varies_by_storage_class");
+
+  /** The headers of responses may follow a change through another gateway this much later. */
+  private static final Duration LIFECYCLE_CACHED = Duration.ofSeconds(2);
 
   /** The kinds of documents. */
   public enum Kind {
@@ -48,8 +60,13 @@ public final class BucketRules {
     }
   }
 
-  /** A document, and the user who has set it, with the groups of that user's access key. */
-  public record Stored(long bucketId, String user, Set<String> groups, String document) {
+  /**
+   * A document, and the user who has set it, with the groups of that user's access key.
+   *
+   * @param minimumSize the default for transitions, which is only stored and returned
+   */
+  public record Stored(
+      long bucketId, String user, Set<String> groups, String document, String minimumSize) {
     public Xml xml() throws S3Error {
       return Xml.parse(document.getBytes(UTF_8));
     }
@@ -57,6 +74,8 @@ public final class BucketRules {
 
   private final OnceFs own;
   private final String directory;
+  private final Cache<String, List<LifecycleRule>> lifecycleByBucket =
+      Caffeine.newBuilder().expireAfterWrite(LIFECYCLE_CACHED).maximumSize(1_000).build();
 
   /** Uses the gateway's own client. */
   public BucketRules(OnceFs own, boolean secure) {
@@ -70,13 +89,28 @@ public final class BucketRules {
 
   /**
    * Validates a document, and replaces a bucket's rules with it. The caller must own the bucket.
+   *
+   * @param minimumSize null for the default
+   * @return the minimum size that is stored
    */
-  public void put(Caller caller, ObjectPath bucket, Kind kind, Xml rules) throws IOException {
+  public String put(
+      Caller caller, ObjectPath bucket, Kind kind, Xml rules, @Nullable String minimumSize)
+      throws IOException {
+    String size = Objects.requireNonNullElse(minimumSize, MINIMUM_SIZES.get(0));
+    if (!MINIMUM_SIZES.contains(size)) {
+      throw new S3Error(
+          Code.InvalidArgument,
+          "The default minimum size must be " + String.join(" or ", MINIMUM_SIZES) + ".");
+    }
     List<?> unused = kind == Kind.CORS ? CorsRule.parse(rules) : LifecycleRule.parse(rules);
     String document = rules.document();
     if (document.getBytes(UTF_8).length > DOCUMENT_BYTES_MAX) {
       throw new S3Error(
           Code.MaxMessageLengthExceeded, "A bucket's rules of one kind can have at most 60 KiB.");
+    }
+    if (kind == Kind.LIFECYCLE) {
+      LifecycleRule.checkVersionActions(rules);
+      document = withIds(rules, document);
     }
     String path = pathOf(ownedId(caller, bucket), kind);
     List<String> groups = caller.secure() ? caller.fs().whoami().groups() : List.of();
@@ -85,11 +119,18 @@ public final class BucketRules {
     for (int attempt = 0; attempt < ObjectStore.ATTEMPTS; attempt++) {
       try {
         if (own.exists(path)) {
-          own.setAttribute(path, ATTRIBUTE, value);
+          own.updateAttributes(path)
+              .set(ATTRIBUTE, value)
+              .set(MINIMUM_SIZE, size.getBytes(UTF_8))
+              .apply();
         } else {
-          own.newFile(path).attribute(ATTRIBUTE, value).create();
+          own.newFile(path)
+              .attribute(ATTRIBUTE, value)
+              .attribute(MINIMUM_SIZE, size.getBytes(UTF_8))
+              .create();
         }
-        return;
+        lifecycleByBucket.invalidate(bucket.bucket());
+        return size;
       } catch (AlreadyExists | NotFound raced) {
         // Another request has just created or removed the rules.
       }
@@ -97,9 +138,17 @@ public final class BucketRules {
     throw S3Error.contended("the rules");
   }
 
+  /** Returns the document with an id for each rule, or the plain one if they do not fit. */
+  private static String withIds(Xml rules, String plain) throws S3Error {
+    LifecycleRule.assignIds(rules);
+    String named = rules.document();
+    return named.getBytes(UTF_8).length > DOCUMENT_BYTES_MAX ? plain : named;
+  }
+
   /** Removes a bucket's rules, if it has any. The caller must own the bucket. */
   public void delete(Caller caller, ObjectPath bucket, Kind kind) throws IOException {
     remove(pathOf(ownedId(caller, bucket), kind));
+    lifecycleByBucket.invalidate(bucket.bucket());
   }
 
   private static long ownedId(Caller caller, ObjectPath bucket) throws IOException {
@@ -135,17 +184,40 @@ public final class BucketRules {
     }
   }
 
+  /** Returns the enabled lifecycle rules of a bucket, as of a moment ago. */
+  public List<LifecycleRule> recentLifecycleRules(ObjectPath inside) throws IOException {
+    List<LifecycleRule> rules = lifecycleByBucket.getIfPresent(inside.bucket());
+    if (rules == null) {
+      try {
+        Optional<Stored> stored = read(own.stat(inside.bucket()).id(), Kind.LIFECYCLE);
+        rules = stored.isEmpty() ? List.of() : LifecycleRule.parse(stored.get().xml());
+      } catch (NotFound | NotADirectory | PermissionDenied noBucket) {
+        rules = List.of();
+      }
+      lifecycleByBucket.put(inside.bucket(), rules);
+    }
+    return rules;
+  }
+
   /** Returns the rules of the bucket with an id. */
   public Optional<Stored> read(long bucketId, Kind kind) throws OnceFsException {
     try {
-      byte[] value = own.attributes(pathOf(bucketId, kind)).getOrDefault(ATTRIBUTE, new byte[0]);
+      Map<String, byte[]> stored = own.attributes(pathOf(bucketId, kind));
+      byte[] value = stored.getOrDefault(ATTRIBUTE, new byte[0]);
       String[] lines = new String(value, UTF_8).split("\n", 3);
       if (lines.length < 3) {
         return Optional.empty();
       }
       Set<String> groups =
           lines[1].isEmpty() ? Set.of() : Set.copyOf(List.of(lines[1].split("\t", -1)));
-      return Optional.of(new Stored(bucketId, lines[0], groups, lines[2]));
+      byte[] size = stored.get(MINIMUM_SIZE);
+      return Optional.of(
+          new Stored(
+              bucketId,
+              lines[0],
+              groups,
+              lines[2],
+              size == null ? MINIMUM_SIZES.get(0) : new String(size, UTF_8)));
     } catch (NotFound none) {
       return Optional.empty();
     }

@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * An enabled rule that expires objects, or aborts incomplete uploads.
  *
+ * @param id empty if the rule has none
  * @param days the age at which an object expires; -1 for none
  * @param date the time from which all matching objects expire; null for none
  * @param abortDays the age at which an upload is aborted; -1 for none
  */
-public record LifecycleRule(Filter filter, long days, @Nullable Instant date, long abortDays) {
+public record LifecycleRule(
+    String id, Filter filter, long days, @Nullable Instant date, long abortDays) {
   private static final int RULES_MAX = 1_000;
   private static final int ID_LENGTH_MAX = 255;
   private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
@@ -74,6 +76,38 @@ public record LifecycleRule(Filter filter, long days, @Nullable Instant date, lo
     return enabled;
   }
 
+  /**
+   * Refuses what S3 refuses in the actions for versions. {@link #parse} does not, because earlier
+   * versions have stored such rules.
+   */
+  static void checkVersionActions(Xml document) throws S3Error {
+    for (Xml rule : document.children()) {
+      Xml noncurrent = rule.child("NoncurrentVersionExpiration");
+      if (noncurrent != null) {
+        noncurrent.require(
+            "NoncurrentVersionExpiration", "NoncurrentDays", "NewerNoncurrentVersions");
+        long unused = parseDays(noncurrent, "NoncurrentDays");
+      }
+      Xml expiration = rule.child("Expiration");
+      String marker = expiration == null ? null : expiration.text("ExpiredObjectDeleteMarker");
+      if (marker != null && !marker.strip().matches("true|false")) {
+        throw Xml.malformed("ExpiredObjectDeleteMarker must be true or false.");
+      } else if ("true".equals(marker) && !parseFilter(rule).tags().equals(Tags.NONE)) {
+        throw new S3Error(
+            Code.InvalidRequest, "ExpiredObjectDeleteMarker cannot be filtered by tags.");
+      }
+    }
+  }
+
+  /** Gives an id to each rule of a valid document that has none, as S3 does. */
+  static void assignIds(Xml document) throws S3Error {
+    for (Xml each : document.children()) {
+      if (each.child("ID") == null) {
+        each.add("ID", Staging.newId());
+      }
+    }
+  }
+
   private static LifecycleRule parseRule(Xml rule) throws S3Error {
     if (rule.children().stream().anyMatch(each -> each.name().endsWith("Transition"))) {
       throw new S3Error(
@@ -97,10 +131,14 @@ public record LifecycleRule(Filter filter, long days, @Nullable Instant date, lo
     }
     if (expiration != null) {
       expiration.require("Expiration", "Days", "Date", "ExpiredObjectDeleteMarker");
-      if (expiration.children().size() != 1) {
+      String marker = expiration.text("ExpiredObjectDeleteMarker");
+      // Some tools send the marker's default beside an age.
+      boolean unsetMarker = expiration.children().size() == 2 && "false".equals(marker);
+      if (expiration.children().size() != 1 && !unsetMarker) {
         throw Xml.malformed("Expiration needs one of Days, Date and ExpiredObjectDeleteMarker.");
       }
     }
+
     if (abort != null) {
       abort.require(ABORT, "DaysAfterInitiation");
       if (abort.children().isEmpty()) {
@@ -110,6 +148,7 @@ public record LifecycleRule(Filter filter, long days, @Nullable Instant date, lo
       }
     }
     return new LifecycleRule(
+        Objects.requireNonNullElse(rule.text("ID"), ""),
         filter,
         parseDays(expiration, "Days"),
         parseDate(expiration == null ? null : expiration.text("Date")),
@@ -185,20 +224,39 @@ public record LifecycleRule(Filter filter, long days, @Nullable Instant date, lo
    * with an old modification time is as old as its creation.
    */
   boolean expires(String key, FileInfo file, long nowMillis) {
-    return filter.selects(key, file.length())
-        && (date != null
-            ? !Instant.ofEpochMilli(nowMillis).isBefore(date)
-            : hasAge(Math.max(file.createdMillis(), file.modifiedMillis()), days, nowMillis));
+    Instant expiry = expiryOf(key, file);
+    return expiry != null && expiry.toEpochMilli() <= nowMillis;
+  }
+
+  private @Nullable Instant expiryOf(String key, FileInfo file) {
+    if (!filter.selects(key, file.length())) {
+      return null;
+    }
+    return date != null ? date : after(Math.max(file.createdMillis(), file.modifiedMillis()), days);
+  }
+
+  /** Returns when this rule expires an object, or null if it never does. */
+  public @Nullable Instant expiryOf(String key, ObjectInfo object) {
+    FileInfo file = object.file();
+    return file.directory() || file.inSnapshot() || !object.tags().containsAll(filter.tags())
+        ? null
+        : expiryOf(key, file);
+  }
+
+  /** Returns when this rule aborts an upload, or null if it never does. */
+  public @Nullable Instant abortOf(String key, Instant initiated) {
+    return key.startsWith(filter.prefix()) ? after(initiated.toEpochMilli(), abortDays) : null;
   }
 
   boolean aborts(MultipartUploads.Summary upload, long nowMillis) {
-    return upload.key().startsWith(filter.prefix())
-        && hasAge(upload.initiated().toEpochMilli(), abortDays, nowMillis);
+    Instant due = abortOf(upload.key(), upload.initiated());
+    return due != null && due.toEpochMilli() <= nowMillis;
   }
 
-  /** Like S3, this counts only whole days in UTC. */
-  private static boolean hasAge(long sinceMillis, long ageDays, long nowMillis) {
+  /** Returns the first midnight in UTC after an age, as S3 does. It is null for the age -1. */
+  private static @Nullable Instant after(long sinceMillis, long ageDays) {
     return ageDays > 0
-        && Math.floorDiv(nowMillis, DAY_MILLIS) - Math.floorDiv(sinceMillis, DAY_MILLIS) > ageDays;
+        ? Instant.ofEpochMilli((Math.floorDiv(sinceMillis, DAY_MILLIS) + ageDays + 1) * DAY_MILLIS)
+        : null;
   }
 }

@@ -224,16 +224,17 @@ public final class MultipartUploads {
         end == source.size()
             || source.digests().areOfContent(file)
             || (etags != null && Preconditions.etagsIn(etags).contains(source.digests().etag()))
-            || file.modifiedMillis() < begunMillis(upload) - LOOKUP_MILLIS_MAX;
+            || file.modifiedMillis() < initiated(upload.id()).toEpochMilli() - LOOKUP_MILLIS_MAX;
     OwnRange range =
         new OwnRange(
             file.id(), file.revisions().at(source.size()), source.size(), start, end, sizeKnown);
     return putPart(upload, number, content, Map.of(OwnRange.NAME, range.text()));
   }
 
-  private long begunMillis(Upload upload) throws IOException {
+  /** Returns when an upload with a valid id was begun. */
+  public Instant initiated(String id) throws IOException {
     try {
-      return fs.stat(directory(upload.id())).createdMillis();
+      return Instant.ofEpochMilli(fs.stat(directory(id)).createdMillis());
     } catch (NotFound ended) {
       throw missing();
     }

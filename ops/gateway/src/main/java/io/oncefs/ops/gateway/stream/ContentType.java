@@ -1,6 +1,11 @@
 package io.oncefs.ops.gateway.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The value of a Content-Type header. */
@@ -9,6 +14,7 @@ public record ContentType(String text) {
   static final ContentType BYTES = new ContentType("application/octet-stream");
 
   private static final int LENGTH_MAX = 255;
+  private static final Pattern CHARSET = Pattern.compile("(?i); *charset=\"?([a-z0-9][\\w.:+-]*)");
   private static final Pattern SYNTAX =
       Pattern.compile("[\\w!#$&^.+-]+/[\\w!#$&^.+-]+ *(;[ -~]*)?");
 
@@ -38,5 +44,15 @@ public record ContentType(String text) {
 
   public boolean isText() {
     return mediaType().startsWith("text/");
+  }
+
+  /** Returns the character set of a text. It is UTF-8 unless the type names another known one. */
+  public Charset charset() {
+    Matcher named = CHARSET.matcher(text);
+    Charset charset =
+        named.find() && Charset.isSupported(named.group(1))
+            ? Charset.forName(named.group(1))
+            : UTF_8;
+    return charset.equals(StandardCharsets.US_ASCII) ? UTF_8 : charset;
   }
 }

@@ -37,7 +37,7 @@ public final class Piece {
     this.start = offsets.at(position);
     this.upToDate = start.position() + read.length == length;
     this.closed = upToDate && finished;
-    int complete = closed ? read.length : framing.completeLength(read, !upToDate);
+    int complete = closed ? read.length : framing.completeLength(read);
     this.bytes = complete == read.length ? read : Arrays.copyOf(read, complete);
     this.next = offsets.at(position + complete);
     this.examined = upToDate ? length : next.position();

@@ -21,6 +21,7 @@ public final class StreamError extends IOException {
   private static final long serialVersionUID = 1L;
 
   private final int status;
+  private boolean routine;
   private final LinkedHashMap<String, String> headers = new LinkedHashMap<>();
 
   public StreamError(int status, String message) {
@@ -43,6 +44,23 @@ public final class StreamError extends IOException {
   /** Returns an error after which the client should repeat its request. */
   public static StreamError unavailable(String message) {
     return new StreamError(503, message).with("Retry-After", 1);
+  }
+
+  /** Refuses a user who asks for too much. Metrics count that, and it is not logged. */
+  public static StreamError overShare(int status, String message) {
+    StreamError error = new StreamError(status, message).with("Retry-After", 1);
+    error.routine = true;
+    return error;
+  }
+
+  /** Returns whether an operator should read about this in the log. */
+  public boolean isNoteworthy() {
+    return status >= 500 && !routine;
+  }
+
+  /** Returns whether the same request may succeed later. */
+  public boolean isTransient() {
+    return status == 429 || status == 503;
   }
 
   /** Translates a failure of the cluster. */

@@ -3,10 +3,16 @@ package io.oncefs.ops.gateway.stream.http;
 import io.oncefs.ops.gateway.protocol.Callers;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.stream.StreamError;
+import io.oncefs.ops.s3.AccessKey;
+import io.oncefs.ops.s3.SignedUrl;
 import io.oncefs.protocol.CallContext;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.FairShares;
 import io.oncefs.wire.security.Audit;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,14 +23,16 @@ final class AccessControl {
   private static final Pattern BEARER = Pattern.compile("(?i)bearer +([!-~]{1,8192})");
 
   private static final String REQUEST_HEADERS =
-      "Authorization, Content-Type, If-None-Match, Producer-Id, Producer-Epoch, Producer-Seq,"
-          + " Stream-Seq, Stream-Closed, Stream-TTL, Stream-Expires-At, Stream-Forked-From,"
-          + " Stream-Fork-Offset, Stream-Fork-Sub-Offset";
+      "Authorization, Content-Type, If-None-Match, Last-Event-ID, Producer-Id, Producer-Epoch,"
+          + " Producer-Seq, Stream-Seq, Stream-Closed, Stream-TTL, Stream-Expires-At,"
+          + " Stream-Forked-From, Stream-Fork-Offset, Stream-Fork-Sub-Offset";
 
   private final Callers callers;
   private final Audit audit;
+  private final Clock clock;
 
-  AccessControl(Callers callers, Audit audit) {
+  AccessControl(Callers callers, Audit audit, Clock clock) {
+    this.clock = clock;
     this.callers = callers;
     this.audit = audit;
   }
@@ -50,7 +58,19 @@ final class AccessControl {
 
   /** Returns the caller, which stays usable until the response is complete. */
   Caller authenticate(Exchange exchange) throws IOException {
-    Caller caller = callers.areAnonymous() ? anonymous(exchange) : byToken(exchange);
+    boolean signed =
+        !exchange.http.getHeaders().contains("Authorization")
+            && exchange.request.parameter(SignedUrl.SIGNATURE) != null;
+    exchange.reconnects =
+        "sse".equals(exchange.request.parameter("live"))
+            && (signed || exchange.request.lastEventId() != null);
+    if (signed) {
+      allowPages(exchange);
+    }
+    boolean anonymous = !signed && callers.areAnonymous();
+    Caller caller =
+        signed ? bySignature(exchange) : anonymous ? anonymous(exchange) : byToken(exchange);
+    exchange.user = anonymous ? FairShares.NO_USER : caller.user();
     exchange.caller = caller;
     Request.addCompletionListener(exchange.http, failure -> callers.release(caller));
     return caller;
@@ -83,6 +103,31 @@ final class AccessControl {
     return callers
         .authenticate(header.group(1))
         .orElseThrow(() -> unauthorized(exchange, "the token or access key is not valid"));
+  }
+
+  /** A signed URL lets its holder read one stream, with the permissions of the key's user. */
+  private Caller bySignature(Exchange exchange) throws IOException {
+    StreamRequest request = exchange.request;
+    if (!List.of("GET", "HEAD").contains(exchange.http.getMethod())) {
+      throw unauthorized(exchange, "a signed URL permits only reading");
+    }
+    String expires = Objects.toString(request.parameter(SignedUrl.EXPIRES), "");
+    Optional<AccessKey> key = callers.find(Objects.toString(request.parameter(SignedUrl.KEY), ""));
+    if (key.isEmpty() || !expires.matches("[0-9]{1,12}")) {
+      throw unauthorized(
+          exchange,
+          "a signed URL needs the id of a valid access key, and its expiry in seconds since 1970");
+    }
+    String problem =
+        new SignedUrl(request.urlPath(), Long.parseLong(expires))
+            .problemWith(
+                Objects.toString(request.parameter(SignedUrl.SIGNATURE), ""),
+                key.get().secret(),
+                clock.wallMillis());
+    if (problem != null) {
+      throw unauthorized(exchange, problem);
+    }
+    return callers.acquire(key.get());
   }
 
   private StreamError unauthorized(Exchange exchange, String message) {

@@ -9,6 +9,7 @@ import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.stream.MemoryBudget;
 import io.oncefs.ops.gateway.stream.Producer;
 import io.oncefs.ops.gateway.stream.StreamError;
+import io.oncefs.runtime.FairShares;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,15 @@ final class Exchange {
 
   /** The caller, once it is known. */
   @Nullable Caller caller;
+
+  /** The user whose share of the gateway the request takes. */
+  String user = FairShares.NO_USER;
+
+  /**
+   * Whether the request is known to come from a browser's EventSource, which gives up at an error
+   * status.
+   */
+  boolean reconnects;
 
   private final BodyBudget bodies;
   private final Executor workers;
@@ -175,12 +185,17 @@ final class Exchange {
       var unused = BodyReader.read(http, bodies, error).whenComplete((none, same) -> fail(error));
     } else {
       String message = Printable.of(String.valueOf(error.getMessage()));
-      if (error.status() >= 500) {
+      if (error.isNoteworthy()) {
         LOG.warn(
             "{} {}: {}",
             http.getMethod(),
             Printable.of(String.valueOf(http.getHttpURI().getPath())),
             message);
+      }
+      if (reconnects && error.isTransient()) {
+        header("Content-Type", "text/event-stream")
+            .send(200, (": " + message + "\n\n").getBytes(UTF_8));
+        return;
       }
       error.headers().forEach(this::header);
       header("Content-Type", "text/plain; charset=utf-8")

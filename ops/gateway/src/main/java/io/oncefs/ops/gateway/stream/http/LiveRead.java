@@ -92,7 +92,9 @@ final class LiveRead {
   private void deliver(Piece piece) throws IOException {
     last = piece.withoutBytes();
     if (events && (piece.bytes.length > 0 || piece.closed || !exchange.response.isCommitted())) {
-      byte[] encoded = PieceResponses.events(piece, framing, cursor);
+      byte[] encoded =
+          PieceResponses.events(
+              piece, stream.config().type(), cursor, exchange.request.wantsEventIds());
       exchange.memory.hold(encoded.length);
       exchange.response.write(
           piece.closed,

@@ -74,18 +74,24 @@ final class PieceResponses {
         .header("Stream-SSE-Data-Encoding", framing == Framing.BYTES ? "base64" : null);
   }
 
-  /** Returns a piece's data event, if it has bytes, and its control event. */
-  static byte[] events(Piece piece, Framing framing, long cursor) {
+  /**
+   * Returns a piece's data event, if it has bytes, and its control event.
+   *
+   * @param withIds whether each event has the offset after it as its id
+   */
+  static byte[] events(Piece piece, ContentType type, long cursor, boolean withIds) {
+    String id = withIds ? "id: " + piece.next + "\n" : "";
     ByteArrayOutputStream events = new ByteArrayOutputStream(piece.bytes.length + 192);
     if (piece.bytes.length > 0) {
       events.writeBytes("event: data\n".getBytes(UTF_8));
       writeData(
           events,
-          switch (framing) {
+          switch (Framing.of(type, true)) {
             case BYTES -> Base64.getEncoder().encode(piece.bytes);
-            case TEXT -> piece.bytes;
+            case TEXT, SINGLE_BYTE_TEXT -> new String(piece.bytes, type.charset()).getBytes(UTF_8);
             case LINES -> JsonLines.toArray(piece.bytes);
           });
+      events.writeBytes((id + "\n").getBytes(UTF_8));
     }
     String control =
         "event: control\ndata:{\"streamNextOffset\":\""
@@ -93,7 +99,9 @@ final class PieceResponses {
             + "\""
             + (piece.closed ? ",\"streamClosed\":true" : ",\"streamCursor\":\"" + cursor + "\"")
             + (piece.upToDate ? ",\"upToDate\":true" : "")
-            + "}\n\n";
+            + "}\n"
+            + id
+            + "\n";
     events.writeBytes(control.getBytes(UTF_8));
     return events.toByteArray();
   }
@@ -116,6 +124,5 @@ final class PieceResponses {
       events.write('\n');
       start = end + (end + 1 < text.length && text[end] == '\r' && text[end + 1] == '\n' ? 2 : 1);
     }
-    events.write('\n');
   }
 }

@@ -1,10 +1,12 @@
 package io.oncefs.ops.gateway.stream.http;
 
+import io.oncefs.common.UserLoad;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.stream.SharedTails;
 import io.oncefs.ops.gateway.stream.StreamError;
 import io.oncefs.ops.gateway.stream.StreamFile;
 import io.oncefs.ops.gateway.stream.StreamReads;
+import io.oncefs.runtime.FairShares;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.eclipse.jetty.server.Request;
 
 /** Answers GET requests, and limits the number of live ones. */
@@ -27,7 +29,7 @@ final class ReadEndpoint {
   private final Host host;
   private final Duration longPollTimeout;
   private final int liveReadersMax;
-  private final Semaphore places;
+  private final FairShares places;
   private final Set<LiveRead> live = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
 
@@ -38,11 +40,15 @@ final class ReadEndpoint {
       Duration longPollTimeout,
       int liveReadersMax) {
     this.liveReadersMax = liveReadersMax;
-    this.places = new Semaphore(liveReadersMax);
+    this.places = FairShares.ofQueue(host.clock(), Long.MAX_VALUE, liveReadersMax);
     this.reads = reads;
     this.tails = tails;
     this.host = host;
     this.longPollTimeout = Collections.min(List.of(longPollTimeout, EVENTS_LIFETIME));
+  }
+
+  Stream<UserLoad> loads() {
+    return places.loads();
   }
 
   int liveReaders() {
@@ -52,7 +58,8 @@ final class ReadEndpoint {
   void get(Exchange exchange, Caller caller) throws IOException {
     StreamRequest request = exchange.request;
     String mode = request.parameter("live");
-    String offset = request.parameter("offset");
+    String resumed = "sse".equals(mode) ? request.lastEventId() : null;
+    String offset = resumed == null ? request.parameter("offset") : resumed;
     if (mode == null) {
       exchange.operation = "StreamRead";
       StreamReads.Result result =
@@ -65,14 +72,21 @@ final class ReadEndpoint {
     }
     boolean events = mode.equals("sse");
     exchange.operation = events ? "StreamEvents" : "StreamLongPoll";
-    if (!places.tryAcquire()) {
-      throw new StreamError(
-              429, "the gateway has " + liveReadersMax + " live readers; use another one")
-          .with("Retry-After", 1);
+    if (!places.tryAcquire(exchange.user, 0)) {
+      throw StreamError.overShare(
+          429,
+          "the gateway has room for "
+              + liveReadersMax
+              + " live readers, and one user gets at most half of it; use another one");
     }
-    Request.addCompletionListener(exchange.http, failure -> places.release());
+    Request.addCompletionListener(exchange.http, failure -> places.release(exchange.user, 0));
     long cursor = PieceResponses.cursorAfter(request.parameter("cursor"), host);
     StreamReads.Result first = reads.read(caller, request.path(), offset, events, exchange.memory);
+    if (resumed != null && first.piece().closed && first.piece().bytes.length == 0) {
+      // Only this status keeps an EventSource from reconnecting for ever.
+      exchange.send(204);
+      return;
+    }
     LiveRead reader = new LiveRead(exchange, first, events, cursor, reads, tails);
     live.add(reader);
     Request.addCompletionListener(exchange.http, failure -> live.remove(reader));

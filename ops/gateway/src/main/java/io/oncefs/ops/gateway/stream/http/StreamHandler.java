@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Printable;
+import io.oncefs.common.UserLoad;
 import io.oncefs.ops.gateway.protocol.Callers;
 import io.oncefs.ops.gateway.protocol.GatewayMetrics;
 import io.oncefs.ops.gateway.store.Caller;
@@ -22,12 +24,14 @@ import io.oncefs.ops.gateway.stream.StreamFile;
 import io.oncefs.ops.gateway.stream.StreamReads;
 import io.oncefs.ops.gateway.stream.Streams;
 import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.runtime.FairShares;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.Threads;
 import io.oncefs.wire.security.Audit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -41,8 +45,8 @@ import org.eclipse.jetty.util.Callback;
  * the live readers of the others.
  */
 public final class StreamHandler extends Handler.Abstract.NonBlocking {
-  public static final int CONNECTIONS_MAX = 8_192;
-  public static final int LIVE_READERS_MAX = 4_096;
+  public static final int CONNECTIONS_MAX = 16_384;
+  public static final int LIVE_READERS_MAX = 8_192;
 
   static final String METHODS = "GET, HEAD, PUT, POST, DELETE, OPTIONS";
 
@@ -65,6 +69,7 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
   private final ExpiryQueue expiry;
   private final ExpiringStreams expiring;
   private final Callers callers;
+  private final FairShares workerShares;
 
   public StreamHandler(
       GatewaySettings settings,
@@ -78,7 +83,8 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
     this.host = host;
     this.duplicates = registry.counter("gateway.duplicate-appends");
     this.metrics = new GatewayMetrics(registry);
-    this.access = new AccessControl(callers, audit);
+    this.access = new AccessControl(callers, audit, host.clock());
+    this.workerShares = FairShares.ofPool(host.clock(), Long.MAX_VALUE, WORKERS);
     this.streams = new Streams(host.clock());
     this.creation = new StreamCreation(streams, root, host.entropy());
     this.appends = new StreamAppends(streams, host);
@@ -125,6 +131,9 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
     }
     Caller caller = access.authenticate(exchange);
     String path = exchange.request.path();
+    if (!method.equals("GET") || exchange.request.parameter("live") == null) {
+      admit(exchange);
+    }
     switch (method) {
       case "GET" -> reads.get(exchange, caller);
       case "HEAD" -> head(exchange, caller, path);
@@ -143,6 +152,21 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
       }
       default -> throw new StreamError(405, "streams support " + METHODS).with("Allow", METHODS);
     }
+  }
+
+  /** Counts a request against its user's share of the workers until it is answered. */
+  private void admit(Exchange exchange) throws StreamError {
+    String user = exchange.user;
+    long bytes = Math.max(0, Math.min(exchange.http.getLength(), Limits.RECORD_BYTES_MAX));
+    if (!workerShares.tryAcquire(user, bytes)) {
+      throw StreamError.overShare(
+          503, "you have more than a fair share of the gateway's requests in progress");
+    }
+    Request.addCompletionListener(exchange.http, failure -> workerShares.release(user, bytes));
+  }
+
+  public Stream<UserLoad> loads() {
+    return Stream.concat(workerShares.loads(), reads.loads());
   }
 
   private void head(Exchange exchange, Caller caller, String path) throws IOException {

@@ -91,6 +91,24 @@ final class StreamRequest {
     return utf8 == null || utf8.contains("\uFFFD") ? latin : utf8;
   }
 
+  /** Returns the offset at which an EventSource resumes, or null if it has had no event yet. */
+  @Nullable String lastEventId() throws StreamError {
+    String id = header("Last-Event-ID");
+    return id == null || id.isEmpty() ? null : id;
+  }
+
+  /** Whether events get ids. Other readers get none, because they may not expect that field. */
+  boolean wantsEventIds() {
+    return http.getHeaders().contains("Last-Event-ID")
+        || http.getHeaders().getValuesList("Accept").stream()
+            .anyMatch(each -> each.contains("text/event-stream"));
+  }
+
+  /** Returns the decoded path of the URL. */
+  String urlPath() throws StreamError {
+    return path().substring(root.length());
+  }
+
   private boolean closes() throws StreamError {
     return "true".equalsIgnoreCase(header(Exchange.CLOSED));
   }

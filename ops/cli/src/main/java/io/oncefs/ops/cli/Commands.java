@@ -7,6 +7,7 @@ import io.oncefs.ops.cli.admin.FreeSpaceCommand;
 import io.oncefs.ops.cli.admin.LogLevelCommand;
 import io.oncefs.ops.cli.admin.RaftCommand;
 import io.oncefs.ops.cli.admin.ServerCommand;
+import io.oncefs.ops.cli.admin.TopCommand;
 import io.oncefs.ops.cli.admin.WriterCommand;
 import io.oncefs.ops.cli.bootstrap.AddChunkserverCommand;
 import io.oncefs.ops.cli.bootstrap.AddGatewayCommand;
@@ -155,6 +156,7 @@ final class Commands {
           RaftCommand.class,
           ClusterCommand.class,
           ServerCommand.class,
+          TopCommand.class,
           BalanceCommand.class,
           TierCommand.class,
           KeyCommand.class,

@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -118,6 +119,90 @@ class TiersTest {
     }
   }
 
+  @Test
+  @Tag("full")
+  void aTierWithARoleOutlastsThreeRenewalsAndIsDrained() throws Exception {
+    try (FakeIssuer issuer = new FakeIssuer(System::currentTimeMillis, Duration.ofSeconds(6))) {
+      store.isValidKey = issuer::isValid;
+      Path token = Files.writeString(directory.resolve("token"), issuer.token);
+      Path credentials =
+          Files.writeString(
+              directory.resolve("credentials"), issuer.section("archive", "web_identity", token));
+      try (LocalCluster started =
+              TestCluster.start(
+                  new DeploymentHome(directory.resolve("home")),
+                  1,
+                  2,
+                  Map.of("oncefs.chunkserver.tier-credentials", credentials.toString()));
+          OnceFs fs = OnceFs.connect(started.masters())) {
+        cluster = started;
+        assertTrue(
+            exits(0, "tier set archive S3://cold/once --endpoint " + store.endpoint())
+                .err()
+                .startsWith("defined the tier archive: bucket s3://cold/once/"));
+        assertEquals(
+            "changed the tier archive: minimum size 1024 bytes (was 1048576 bytes)",
+            exits(0, "tier set archive --min-size 1K").err().strip());
+        exits(0, "tier set archive s3://cold/once --keep");
+        assertEquals(1024, tier().get("minSize").asLong());
+        fs.mkdirs("/logs");
+        exits(0, "policy set /logs --tier archive --after 0s");
+        for (int round = 0; round < 4; round++) {
+          // Whatever was issued before this round has expired when it begins.
+          String newest = "temporary-" + (issuer.issued() - 1);
+          until(() -> !issuer.isValid(newest));
+          String path = "/logs/" + round;
+          fs.create(path);
+          fs.finish(path, record(1));
+          until(() -> isIn("archive", fs, path));
+          assertRecords(fs, path, 1);
+        }
+        drain(fs);
+      }
+    }
+  }
+
+  private void drain(OnceFs fs) throws IOException {
+    assertEquals(
+        "/logs\tarchive\t0\tfalse",
+        exits(0, "policy ls -o plain").out().replaceFirst("(?s)(false).*", "$1"));
+    fs.delete("/logs/0", false);
+    fs.createSnapshot("/logs", "/monday");
+    fs.delete("/logs/1", false);
+    fs.emptyTrash("/logs/1");
+    assertEquals(
+        List.of("policy /logs 2", "snapshot /monday 1", "trash null 1"),
+        holders(exits(5, "tier drain archive -o json")));
+    exits(5, "tier drain archive --to replicated");
+    until(() -> tier().get("chunks").asLong() == 2 && tier().get("toDelete").asLong() == 0);
+    assertEquals(
+        List.of("snapshot /monday 1", "trash null 1"),
+        holders(exits(5, "tier drain archive -o json")));
+    fs.deleteSnapshot("/monday");
+    fs.emptyTrash("/logs/0");
+    until(() -> CommandResult.run("tier", "drain", "archive", "-m", cluster.masters()).exit() == 0);
+    exits(0, "tier rm archive");
+    assertRecords(fs, "/logs/3", 1);
+    assertTrue(
+        exits(2, "policy set /logs --code rs-6-3 --after 1y")
+            .err()
+            .contains("the code 6+3 needs 9 chunkservers"));
+  }
+
+  private static List<String> holders(CommandResult result) throws IOException {
+    return result
+        .json()
+        .valueStream()
+        .map(
+            each ->
+                each.get("holder").asText()
+                    + " "
+                    + each.get("path").asText()
+                    + " "
+                    + each.get("chunks"))
+        .toList();
+  }
+
   private void defineTier(Path credentials) throws IOException {
     String set = "tier set archive s3://cold/once --min-size 1K --endpoint " + store.endpoint();
     assertTrue(exits(2, set).err().contains(credentials + " does not exist"));
@@ -134,7 +219,7 @@ class TiersTest {
         "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
     assertTrue(exits(0, set).err().contains("warning: the bucket has versioning"));
     store.settings.clear();
-    assertEquals("", exits(0, set).err());
+    assertEquals("the tier archive is unchanged", exits(0, set).err().strip());
   }
 
   private void goColdAfterAnOutage(OnceFs fs) throws IOException {

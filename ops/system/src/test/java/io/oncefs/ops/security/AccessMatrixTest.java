@@ -73,7 +73,9 @@ class AccessMatrixTest {
           "ListTransactions",
           "ListQuotas",
           "ListRetentions",
+          "ListPolicies",
           "SumUsage",
+          "GatewayHeartbeat",
           "GetCapacity");
 
   private static final Set<Route> FOR_ANYBODY =
@@ -87,6 +89,7 @@ class AccessMatrixTest {
           Route.FILE_CONTENT,
           Route.USAGE,
           Route.QUOTAS,
+          Route.POLICIES,
           Route.SNAPSHOTS,
           Route.TRANSACTIONS);
 
@@ -131,7 +134,7 @@ class AccessMatrixTest {
             "none",
             credentials(CLUSTER.trustOnly()),
             null,
-            "no client certificate|no chunk token|may not send|not a OnceFS token|only masters"
+            "no client certificate|no chunk token|may not [a-z ]+|not a OnceFS token|only masters"
                 + " accept"));
     SENDERS.add(
         new Sender(

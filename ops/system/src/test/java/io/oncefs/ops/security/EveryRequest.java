@@ -66,6 +66,8 @@ record EveryRequest(
       return name.equals("transaction")
           ? transaction
           : name.matches("(?!wait).*Millis|chunkBytes") ? 65_536L : 1L;
+    } else if (plain == double.class) {
+      return 1.0;
     } else if (plain == int.class) {
       return 1;
     } else if (plain == boolean.class) {
@@ -95,7 +97,7 @@ record EveryRequest(
       case "address", "httpAddress" -> chunk.primary().address();
       case "id" -> tokenId;
       case "startAfter", "group" -> "";
-      case "name", "remove", "user", "groups", "owner", "rack" -> "alice";
+      case "name", "remove", "user", "groups", "owner", "rack", "version" -> "alice";
       case "source", "sources", "to" -> path + "-other";
       default -> path;
     };

@@ -10,6 +10,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -128,6 +129,26 @@ final class DirectoryChecks {
         }
       } catch (IOException missing) {
         // The check of the directory itself reports this.
+      }
+    }
+    return results;
+  }
+
+  /** Checks that other local accounts cannot read those of these files that exist. */
+  static List<CheckResult> secrets(List<Path> files) {
+    List<CheckResult> results = new ArrayList<>();
+    for (Path each : files) {
+      try {
+        results.add(
+            Files.getPosixFilePermissions(each).contains(PosixFilePermission.OTHERS_READ)
+                ? CheckResult.warn(
+                    "privacy",
+                    each.toString(),
+                    "it holds secrets, and its mode lets every local account read it",
+                    "chmod o= " + ShellQuote.of(each))
+                : CheckResult.ok("privacy", each.toString(), "closed to other local accounts"));
+      } catch (IOException | UnsupportedOperationException absent) {
+        // This host does not use the file, or this account cannot reach it.
       }
     }
     return results;

@@ -108,6 +108,7 @@ public final class DoctorCommand implements Callable<Integer> {
     for (Path each : given.isEmpty() ? directories(settings) : given) {
       results.addAll(checks.of(each));
     }
+    results.addAll(DirectoryChecks.secrets(settings.daemon().secretFiles()));
     results.addAll(DirectoryChecks.sharedDisks(given.isEmpty() ? disks(settings.daemon()) : given));
     return results;
   }

@@ -7,6 +7,7 @@ import io.oncefs.client.StoragePolicyInfo;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
@@ -50,11 +51,13 @@ public final class PolicyCommand {
       @Option(
               names = "--tier",
               paramLabel = "NAME",
+              converter = TierName.class,
               description = "A tier, or `replicated` to keep the chunks replicated.")
           @Nullable String tierName,
       @Option(
               names = "--code",
               paramLabel = "CODE",
+              converter = TierName.OfCode.class,
               description =
                   "Instead of a tier, an erasure code: 3+2, 6+3 or 10+4. It needs as many"
                       + " chunkservers as its numbers add up to.")
@@ -164,6 +167,28 @@ public final class PolicyCommand {
       fields.put("key", policy.key().isEmpty() ? null : policy.key());
       options.output().print(fields);
     }
+    return 0;
+  }
+
+  @Command(
+      name = "ls",
+      mixinStandardHelpOptions = true,
+      description = "Lists the paths that have a storage policy of their own.")
+  int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
+      throws CommandFailure, OnceFsException {
+    Grid grid = Grid.of("path", "tier", "afterMs", "compress", "key");
+    try (OnceFs fs = cluster.connect()) {
+      fs.storagePolicies()
+          .forEach(
+              (path, policy) ->
+                  grid.row(
+                      path,
+                      policy.tier(),
+                      policy.equals(StoragePolicy.REPLICATED) ? null : policy.after().toMillis(),
+                      policy.compress(),
+                      policy.key().isEmpty() ? null : policy.key()));
+    }
+    options.output().print(grid);
     return 0;
   }
 

@@ -16,28 +16,38 @@ import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.protocol.tier.TierStatus;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code tier}: manages the buckets to which sealed chunks can move. */
 @Command(
     name = "tier",
+    subcommands = TierDrainCommand.class,
     mixinStandardHelpOptions = true,
     description = "Manages the S3 buckets to which cold chunks move.")
 public final class TierCommand {
-  private static final Pattern URL = Pattern.compile("s3://([^/]+)/?(.*)");
+  private static final Pattern URL = Pattern.compile("(?i)s3://([^/]+)/?(.*)");
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
       description =
-          "Defines a tier, or replaces all its settings. Every live chunkserver first tries the"
-              + " bucket, with the keys in the section [NAME] of its file"
+          "Defines a tier, or replaces all its settings. With --keep, or without a URL, it changes"
+              + " only the settings that you give. Every live chunkserver first tries the bucket,"
+              + " with the keys in the section [NAME] of its file"
               + " oncefs.chunkserver.tier-credentials. Take a metadata backup afterwards, because a"
               + " restore needs the definition. The command warns if the bucket's versioning,"
               + " object lock or lifecycle rules may harm the tier.",
@@ -45,7 +55,11 @@ public final class TierCommand {
   int set(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(index = "0", paramLabel = "NAME", description = "The name that policies use.")
+      @Parameters(
+              index = "0",
+              converter = TierName.class,
+              paramLabel = "NAME",
+              description = "The name that policies use.")
           String name,
       @Parameters(
               index = "1",
@@ -53,8 +67,8 @@ public final class TierCommand {
               defaultValue = "",
               paramLabel = "URL",
               description =
-                  "s3://BUCKET or s3://BUCKET/PREFIX. The bucket must exist. Omit it to set the"
-                      + " --min-size of an erasure code, such as 6+3.")
+                  "s3://BUCKET or s3://BUCKET/PREFIX. The bucket must exist. Omit it for a tier"
+                      + " that exists, or to set the --min-size of an erasure code such as 6+3.")
           String url,
       @Option(
               names = "--endpoint",
@@ -74,19 +88,35 @@ public final class TierCommand {
               defaultValue = "1M",
               converter = Quantities.Bytes.class,
               description = "Smaller chunks stay replicated. Default: ${DEFAULT-VALUE}.")
-          long minBytes)
+          long minBytes,
+      @Option(
+              names = "--keep",
+              description = "Keep the present value of each setting that is not given.")
+          boolean keep)
       throws CommandFailure, InterruptedException {
-    ErasureCode code = ErasureCode.named(name);
-    Tier tier =
-        code != null && url.isEmpty() && endpoint.isEmpty()
-            ? Tier.of(code, minBytes)
-            : inBucket(name, url, endpoint, region, minBytes);
-    String problem = tier.problem();
-    if (problem != null) {
-      throw new CommandFailure(ExitCode.USAGE, problem);
+    boolean isCode = ErasureCode.named(name) != null && url.isEmpty() && endpoint.isEmpty();
+    if (isCode || !url.isEmpty()) {
+      requireValid(definition(name, url, endpoint, region, minBytes));
     }
     try (ChunkInspector masters = cluster.inspector()) {
+      Tier present =
+          masters.tiers().tiers().stream()
+              .map(TierStatus::tier)
+              .filter(each -> each.name().equals(name))
+              .findFirst()
+              .orElse(null);
+      Tier tier =
+          requireValid(
+              present != null && (keep || url.isEmpty())
+                  ? definition(
+                      name,
+                      url.isEmpty() ? present.url() : url,
+                      isGiven("--endpoint") ? endpoint : present.endpoint(),
+                      isGiven("--region") ? region : present.region(),
+                      isGiven("--min-size") ? minBytes : present.minChunkBytes())
+                  : definition(name, url, endpoint, region, minBytes));
       masters.changeTier(request -> new TierChange.SetTier(request, tier));
+      options.say(describeChange(present, tier));
       MasterReply.Tiers status = masters.tiers();
       status.tiers().stream()
           .filter(each -> each.tier().name().equals(name))
@@ -97,6 +127,55 @@ public final class TierCommand {
       throw explain(failed);
     }
     return ExitCode.OK.number();
+  }
+
+  private boolean isGiven(String option) {
+    return spec.subcommands().get("set").getParseResult().hasMatchedOption(option);
+  }
+
+  private static Tier definition(
+      String name, String url, String endpoint, String region, long minBytes)
+      throws CommandFailure {
+    ErasureCode code = ErasureCode.named(name);
+    return code != null && url.isEmpty() && endpoint.isEmpty()
+        ? Tier.of(code, minBytes)
+        : inBucket(name, url, endpoint, region, minBytes);
+  }
+
+  private static Tier requireValid(Tier tier) throws CommandFailure {
+    String problem = tier.problem();
+    if (problem != null) {
+      throw new CommandFailure(ExitCode.USAGE, problem);
+    }
+    return tier;
+  }
+
+  private static String describeChange(@Nullable Tier before, Tier after) {
+    Map<String, String> earlier = before == null ? Map.of() : settingsOf(before);
+    String changes =
+        settingsOf(after).entrySet().stream()
+            .filter(each -> !each.getValue().equals(earlier.get(each.getKey())))
+            .map(
+                each ->
+                    each.getKey()
+                        + " "
+                        + each.getValue()
+                        + (before == null ? "" : " (was " + earlier.get(each.getKey()) + ")"))
+            .collect(Collectors.joining(", "));
+    return changes.isEmpty()
+        ? "the tier " + after.name() + " is unchanged"
+        : (before == null ? "defined" : "changed") + " the tier " + after.name() + ": " + changes;
+  }
+
+  private static Map<String, String> settingsOf(Tier tier) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    if (!tier.isCode()) {
+      settings.put("bucket", tier.url());
+      settings.put("endpoint", tier.endpoint().isEmpty() ? "Amazon S3" : tier.endpoint());
+      settings.put("region", tier.region());
+    }
+    settings.put("minimum size", tier.minChunkBytes() + " bytes");
+    return settings;
   }
 
   private static void warnIfUnconfirmed(MasterReply.Tiers status, OutputOptions options) {
@@ -180,7 +259,12 @@ public final class TierCommand {
       description = "Removes a tier that holds no chunk, and that no policy names.")
   int remove(
       @Mixin ClusterOptions cluster,
-      @Parameters(index = "0", paramLabel = "NAME", description = "The tier.") String name,
+      @Parameters(
+              index = "0",
+              converter = TierName.class,
+              paramLabel = "NAME",
+              description = "The tier.")
+          String name,
       @Option(
               names = "--abandon",
               description = "Leave the objects that wait to be deleted in the bucket.")

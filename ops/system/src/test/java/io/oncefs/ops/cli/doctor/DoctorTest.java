@@ -67,6 +67,10 @@ class DoctorTest {
         assertEquals(3, Collections.frequency(all, check), result.out());
       }
       assertEquals(3, Collections.frequency(found(result, "OK"), "privacy"), result.out());
+      Path secrets = Files.writeString(home.configuration().resolveSibling("tier-credentials"), "");
+      Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-r--r--"));
+      assertTrue(CommandResult.run(doctor).out().contains("chmod o= " + secrets));
+      Files.delete(secrets);
       // Three identities on this host, and three servers.
       assertEquals(6, Collections.frequency(found(result, "OK"), "certificate"), result.out());
       assertEquals(4, Collections.frequency(all, "limits"), result.out());

@@ -158,7 +158,7 @@ class CheckTiersTest {
     String script = read(".ci/full");
     for (String each :
         List.of(
-            "stages=(model launcher upgrade containers tests interop s3 shipper peers"
+            "stages=(model launcher upgrade containers kubernetes tests interop s3 shipper peers"
                 + " \"${workloads[@]/#/seeds-}\")",
             "do stages+=(\"mutants-$each\"); done",
             "mvn -B verify -Pfull -Dgroups=full -Doncefs.test.tools=true;",

@@ -12,6 +12,7 @@ import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.LogEntry;
 import io.oncefs.master.model.command.Outcome;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import java.util.concurrent.CompletionException;
@@ -143,5 +144,10 @@ public final class Proposer {
     long clusterTimeMillis(long nowNanos) {
       return clusterTimeMillis + Math.max(0, nowNanos - startNanos) / 1_000_000;
     }
+  }
+
+  /** Returns about how many bytes a change takes in the queue of the log. */
+  public static int sizeOf(MasterRequest.Change change) {
+    return EntryCodec.sizeOf(change);
   }
 }

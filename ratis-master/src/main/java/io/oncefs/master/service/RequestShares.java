@@ -1,7 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.common.UserLoad;
-import io.oncefs.master.log.codec.EntryCodec;
+import io.oncefs.master.context.Proposer;
 import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -90,7 +90,7 @@ final class RequestShares {
     } else if (request instanceof PutFile put && put.content().length() > 0) {
       return SmallFileWriter.costOf(put);
     }
-    return request instanceof MasterRequest.Change change ? EntryCodec.sizeOf(change) : 0;
+    return request instanceof MasterRequest.Change change ? Proposer.sizeOf(change) : 0;
   }
 
   List<UserLoad> loads() {

@@ -457,4 +457,9 @@ public final class MasterRequestCodec {
         heartbeat.getSealedHereList().stream().map(ChunkId::new).toList(),
         heartbeat.getSupportedLevel());
   }
+
+  /** Returns the size of a request on the wire. */
+  public static int sizeOf(MasterRequest request) {
+    return write(0, request).getSerializedSize();
+  }
 }

@@ -59,7 +59,7 @@ final class ConsumerMetrics {
   private boolean measuring;
   private long dueNanos = clock.nanos();
 
-  private ConsumerMetrics(MasterView master) {
+  ConsumerMetrics(MasterView master) {
     this.master = master;
   }
 

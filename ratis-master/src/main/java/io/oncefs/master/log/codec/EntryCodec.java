@@ -184,6 +184,6 @@ public final class EntryCodec {
 
   /** Returns about how many bytes a change takes in an entry. */
   public static int sizeOf(MasterRequest.Change change) {
-    return MasterRequestCodec.write(0, change).getSerializedSize();
+    return MasterRequestCodec.sizeOf(change);
   }
 }

@@ -19,10 +19,10 @@ import picocli.CommandLine.Mixin;
     name = "top",
     mixinStandardHelpOptions = true,
     description =
-        "Shows which users send the most requests to the leading master, the chunkservers and the"
-            + " gateways. The rates are averages over the last 10 to 20 seconds. A user with"
-            + " refusals has asked for more than a fair share of a queue. Masters and chunkservers"
-            + " know their users only on a secure cluster.")
+        "Shows which users send the most requests. It covers the leading master, the chunkservers"
+            + " and the gateways. The rates are averages over the last 10 to 20 seconds. A user"
+            + " with refusals has asked for more than a fair share of a queue. Masters and"
+            + " chunkservers know their users only on a secure cluster.")
 public final class TopCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();

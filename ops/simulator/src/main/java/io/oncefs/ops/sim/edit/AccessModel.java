@@ -64,7 +64,9 @@ final class AccessModel {
         command instanceof Command.PublishFile publish
             ? new Command.Change(publish.put(), publish.user())
             : command instanceof Command.Change change ? change : null;
-    if (logged == null || outcome.repeated()) {
+    if (logged == null
+        || outcome.repeated()
+        || (logged.user() != null && !USERS.contains(logged.user().name()))) {
       return;
     }
     User user = logged.user();

@@ -134,6 +134,7 @@ class BrowserStreamTest {
       } finally {
         site.stop(0);
       }
+      fs.consumer("audit", "/logs");
       browser.open("http://" + cluster.endpoints().get(0).http() + "/");
       browser.awaitText("gateways", "127.0.0.1:" + port + "\tin service");
       await()
@@ -174,7 +175,7 @@ class BrowserStreamTest {
     fs.create("/<b>cold/f");
     fs.finish("/<b>cold/f", new byte[3 << 20]);
     fs.setStoragePolicy("/<b>cold", StoragePolicy.erasureCoded(3, 2, Duration.ZERO));
-    fs.consumer("audit", "/logs");
+
     Mirror mirror = fs.mirrorFrom(fs, "/logs", "/copy", MirrorOptions.DEFAULT);
     try (mirror) {
       browser.awaitText("mirrors", "/copy\t/logs\tfollowing\t[0-9.]+ s");

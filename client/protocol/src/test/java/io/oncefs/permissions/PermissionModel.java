@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The permission rules of ops/docs/security.md, on a tree in memory. */
+/** The permission rules of ops/docs/access-control.md, on a tree in memory. */
 final class PermissionModel {
   private static final int R = 4;
   private static final int W = 2;

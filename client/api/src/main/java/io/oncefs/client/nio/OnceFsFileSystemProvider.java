@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code java.nio.file} provider for {@code oncefs://MASTERS/PATH}, where the masters are
- * separated by commas. The manual's Java guide lists what it refuses.
+ * separated by commas. ops/docs/nio.md lists what it refuses.
  *
  * <pre>{@code
  * Path log = Path.of(URI.create("oncefs://m1:9640,m2:9640,m3:9640/logs/app.log"));

@@ -37,8 +37,15 @@ class ManualIT {
         List.of(
             "README.md",
             "ops/docs/java.md",
+            "ops/docs/transactions.md",
             "ops/docs/files.md",
+            "ops/docs/snapshots.md",
+            "ops/docs/quotas.md",
+            "ops/docs/uploads.md",
             "ops/docs/cli.md",
+            "ops/docs/log-shipping.md",
+            "ops/docs/copying.md",
+            "ops/docs/managing-files.md",
             "ops/docs/consumers.md")) {
       Matcher block = BLOCK.matcher(Files.readString(installed.directory().resolve(page)));
       while (block.find()) {

@@ -198,8 +198,8 @@ public final class DoctorCommand implements Callable<Integer> {
                               master,
                               "has no archive, so losing all masters loses the changes since the"
                                   + " last backup",
-                              "set oncefs.master.archive; see the manual's page on disaster"
-                                  + " recovery")
+                              "set oncefs.master.archive; see the manual's page on archives and"
+                                  + " backups")
                           : archive.path("error").asText().isEmpty()
                               ? CheckResult.ok("archive", master, location)
                               : CheckResult.warn(

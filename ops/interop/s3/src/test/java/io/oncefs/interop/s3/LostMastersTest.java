@@ -87,7 +87,7 @@ class LostMastersTest {
     Files.writeString(
         home.resolve("oncefs.conf"),
         "\n"
-            + Checkout.manualBlock("recovery.md", "hocon")
+            + Checkout.manualBlock("backups.md", "hocon")
                 .replace("s3://backups/oncefs", ARCHIVE)
                 .replace("https://s3.example.com", store.endpoint()),
         StandardOpenOption.APPEND);

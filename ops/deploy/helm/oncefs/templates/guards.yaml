@@ -11,6 +11,11 @@ Kubernetes cluster, so it has no effect in `helm template`. It creates no resour
 {{- $decommissioned := ternary ($values.decommissioned | default list) list (eq $role "chunkserver") }}
 {{- $running := lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
 {{- $env := dict }}
+{{- range $index := until $replicas }}
+  {{- if has (printf "%s-%d" $name $index) $decommissioned }}
+    {{- fail (printf "%s-%d would be in service again; remove it from chunkserver.decommissioned" $name $index) }}
+  {{- end }}
+{{- end }}
 
 {{- if $running }}
   {{- range (first $running.spec.template.spec.containers).env }}
@@ -20,7 +25,7 @@ Kubernetes cluster, so it has no effect in `helm template`. It creates no resour
   {{- if ne $masters (int $.Values.master.replicas) }}
     {{- fail (printf "master.replicas must stay %d: the masters' quorum was formed with that number" $masters) }}
   {{- end }}
-  {{- $wanted := dict "ONCEFS_MASTERS" (include "oncefs.masters" $) "DATA_DIR" "/disks/0" "ONCEFS_MASTER_DIR" "" "ONCEFS_CHUNKSERVER_DIR" "" }}
+  {{- $wanted := dict "ONCEFS_MASTERS" (include "oncefs.masters" $) "DATA_DIR" "/disks/0" "ONCEFS_MASTER_DIR" "" "ONCEFS_CHUNKSERVER_DIR" "" "ONCEFS_CHUNKSERVER_ADDRESS" "" }}
   {{- range $key := list "ADVERTISED_HOST" "ONCEFS_CHUNKSERVER_DIRS" }}
     {{- $_ := set $wanted $key (get $env $key) }}
   {{- end }}

@@ -40,7 +40,7 @@ spec:
         - name: mirror
           image: {{ printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.AppVersion | toString) | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
-          args: {{ concat $args (toStrings ($mirror.args | default list)) (list $mirror.source $mirror.target) | toJson }}
+          args: {{ concat $args ($mirror.args | default list) (list $mirror.source $mirror.target) | toJson }}
           env:
             - name: ONCEFS_MASTERS
               value: {{ include "oncefs.masters" $ | quote }}

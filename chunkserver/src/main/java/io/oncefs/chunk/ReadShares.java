@@ -24,9 +24,9 @@ final class ReadShares {
 
   ReadShares(Clock clock, EngineSettings settings) {
     this.reads =
-        FairShares.ofQueue(
+        new FairShares(
             clock, BYTES_PER_QUEUE_BYTE * settings.queueBytes(), settings.queueRequests());
-    this.longPolls = FairShares.ofQueue(clock, Long.MAX_VALUE, EngineSettings.LONG_POLLS_MAX);
+    this.longPolls = new FairShares(clock, Long.MAX_VALUE, EngineSettings.LONG_POLLS_MAX);
   }
 
   /** Serves a read, or refuses it. A long poll beyond the user's share is served without a wait. */

@@ -59,11 +59,10 @@ final class Inbox {
       EngineMeter meter,
       Runnable wake,
       Runnable scheduleDrain) {
-    this.clients = FairShares.ofQueue(clock, settings.queueBytes(), settings.queueRequests());
-    this.urgent = FairShares.ofQueue(clock, settings.queueBytes(), settings.queueRequests());
-    this.primaries =
-        FairShares.ofQueue(clock, settings.queueBytes() * 2, settings.queueRequests() * 2);
-    this.queries = FairShares.ofQueue(clock, settings.queueBytes(), settings.queueRequests());
+    this.clients = new FairShares(clock, settings.queueBytes(), settings.queueRequests());
+    this.urgent = new FairShares(clock, settings.queueBytes(), settings.queueRequests());
+    this.primaries = new FairShares(clock, settings.queueBytes() * 2, settings.queueRequests() * 2);
+    this.queries = new FairShares(clock, settings.queueBytes(), settings.queueRequests());
     this.clock = clock;
     this.meter = meter;
     this.wake = wake;

@@ -40,7 +40,7 @@ public final class FairShares {
   private final Clock clock;
   private final long bytesMax;
   private final int requestsMax;
-  private final boolean waitsWhenFull;
+
   private final Map<String, Account> accounts = new HashMap<>();
   private int requests;
   private long bytes;
@@ -50,34 +50,18 @@ public final class FairShares {
 
   private long windowStartNanos;
 
-  private FairShares(Clock clock, long bytesMax, int requestsMax, boolean waitsWhenFull) {
+  /** A full queue refuses everybody, but one request always fits into an empty one. */
+  public FairShares(Clock clock, long bytesMax, int requestsMax) {
     this.clock = clock;
     this.bytesMax = bytesMax;
     this.requestsMax = requestsMax;
-    this.waitsWhenFull = waitsWhenFull;
+
     this.windowStartNanos = clock.nanos();
-  }
-
-  /**
-   * Guards a queue that refuses everybody when it is full. One request always fits when it is
-   * empty.
-   */
-  public static FairShares ofQueue(Clock clock, long bytesMax, int requestsMax) {
-    return new FairShares(clock, bytesMax, requestsMax, false);
-  }
-
-  /**
-   * Guards threads or buffers for which further requests can wait. No room has to be kept for a new
-   * user, so a user is refused only while another one has been active recently.
-   */
-  public static FairShares ofPool(Clock clock, long bytesMax, int requestsMax) {
-    return new FairShares(clock, bytesMax, requestsMax, true);
   }
 
   /** Admits a request, which must then be {@linkplain #release released}, or returns false. */
   public synchronized boolean tryAcquire(String user, long size) {
-    boolean full =
-        !waitsWhenFull && requests > 0 && (requests >= requestsMax || bytes + size > bytesMax);
+    boolean full = requests > 0 && (requests >= requestsMax || bytes + size > bytesMax);
     if (!user.equals(NO_USER)) {
       advance();
       Account account = accounts.computeIfAbsent(user, name -> new Account());
@@ -99,9 +83,8 @@ public final class FairShares {
   }
 
   private boolean exceedsShare(Account account) {
-    return (!waitsWhenFull || accounts.size() > 1)
-        && (exceedsShare(account.requests, requests, requestsMax)
-            || exceedsShare(account.bytes, bytes, bytesMax));
+    return exceedsShare(account.requests, requests, requestsMax)
+        || exceedsShare(account.bytes, bytes, bytesMax);
   }
 
   private boolean exceedsShare(long held, long total, long max) {

@@ -32,7 +32,7 @@ class FairSharesTest {
   @ValueSource(ints = {1, 2, 3, 4})
   void admitsExactlyWhatTheRuleAllows(int seed) {
     Random random = new Random(seed);
-    FairShares shares = FairShares.ofQueue(clock, BYTES, PLACES);
+    FairShares shares = new FairShares(clock, BYTES, PLACES);
     List<Held> held = new ArrayList<>();
     int refused = 0;
     for (int step = 0; step < 5_000; step++) {
@@ -69,26 +69,15 @@ class FairSharesTest {
 
   @Test
   void aFloodLeavesRoomForOthers() {
-    FairShares shares = FairShares.ofQueue(clock, BYTES, PLACES);
+    FairShares shares = new FairShares(clock, BYTES, PLACES);
     assertEquals(32, fill(shares, "flooder"));
     assertEquals(16, fill(shares, "second"));
     assertEquals(16, fill(shares, FairShares.NO_USER));
   }
 
   @Test
-  void aPoolLimitsAUserOnlyWhileAnotherIsActive() {
-    FairShares shares = FairShares.ofPool(clock, BYTES, PLACES);
-    assertEquals(1_000, fill(shares, "flooder"));
-    assertTrue(shares.tryAcquire("quiet", 1));
-    shares.release("quiet", 1);
-    assertEquals(0, fill(shares, "flooder"));
-    clock.advance(Duration.ofSeconds(20).toNanos());
-    assertEquals(1_000, fill(shares, "flooder"));
-  }
-
-  @Test
   void reportsRecentUsersAndForgetsIdleOnes() {
-    FairShares shares = FairShares.ofQueue(clock, BYTES, PLACES);
+    FairShares shares = new FairShares(clock, BYTES, PLACES);
     assertTrue(shares.tryAcquire("quiet", 500));
     shares.release("quiet", 500);
     fill(shares, "flooder");

@@ -32,12 +32,12 @@ final class RequestShares {
 
   RequestShares(Clock clock, int queuedChangesMax) {
     // The first three kinds share the queue of the log.
-    this.changes = FairShares.ofQueue(clock, LOGGED_BYTES_MAX, queuedChangesMax / 2);
-    this.smallFiles = FairShares.ofQueue(clock, SmallFileWriter.BYTES_MAX, queuedChangesMax / 4);
-    this.tails = FairShares.ofQueue(clock, Long.MAX_VALUE, queuedChangesMax / 4);
-    this.transactions = FairShares.ofQueue(clock, RoundCoordinator.BYTES_MAX, Integer.MAX_VALUE);
-    this.reads = FairShares.ofQueue(clock, Long.MAX_VALUE, READS_MAX);
-    this.watchers = FairShares.ofQueue(clock, Long.MAX_VALUE, FeedPolls.WAITING_MAX);
+    this.changes = new FairShares(clock, LOGGED_BYTES_MAX, queuedChangesMax / 2);
+    this.smallFiles = new FairShares(clock, SmallFileWriter.BYTES_MAX, queuedChangesMax / 4);
+    this.tails = new FairShares(clock, Long.MAX_VALUE, queuedChangesMax / 4);
+    this.transactions = new FairShares(clock, RoundCoordinator.BYTES_MAX, Integer.MAX_VALUE);
+    this.reads = new FairShares(clock, Long.MAX_VALUE, READS_MAX);
+    this.watchers = new FairShares(clock, Long.MAX_VALUE, FeedPolls.WAITING_MAX);
   }
 
   /** Serves a request with an answer that releases its room, or refuses it. */

@@ -42,7 +42,7 @@ final class LifecycleScan {
         }
       } catch (Interrupted | ClientClosed stopping) {
         throw stopping;
-      } catch (IOException failed) {
+      } catch (IOException | RuntimeException failed) {
         LOG.warn(
             "cannot apply the lifecycle rules of the bucket with the id {}: {}",
             bucketId,

@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway;
 import static io.oncefs.ops.gateway.SdkClients.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
@@ -519,5 +520,25 @@ class LifecycleTest {
     setRules(ann, expireAllAfterADay());
     assertFalse(
         ann.getBucketLifecycleConfiguration(it -> it.bucket(bucket)).rules().get(0).id().isEmpty());
+  }
+
+  @Test
+  void aRuleForADistantDateExpiresNothingAndStopsNoOtherRule() throws IOException {
+    createBucket("distant", "ann");
+    put("due", 1, false);
+    put("kept", 1, false);
+    setRules(
+        ann,
+        List.of(
+            LifecycleRule.builder()
+                .status("Enabled")
+                .filter(any -> {})
+                .expiration(at -> at.date(Instant.parse("+999999999-01-01T00:00:00Z")))
+                .build(),
+            expireAllAfterADay().get(0).toBuilder().filter(only -> only.prefix("due")).build()));
+    assertNull(ann.headObject(it -> it.bucket(bucket).key("kept")).expiration());
+    now = now.plus(DAY.multipliedBy(3));
+    scan(one);
+    assertEquals(Set.of("kept"), keys());
   }
 }

@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.ops.cli.CommandResult;
@@ -29,6 +30,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
 /** Two users share a secure gateway: signed URLs, and fair shares. */
 @Tag("long")
@@ -97,6 +105,7 @@ class SharedGatewayTest {
           response.statusCode(),
           "step " + step + ": " + response.body());
       assertEquals(response.statusCode() == 200, response.body().equals(key.user()));
+      assertFalse(response.body().contains("mode 700"), response.body());
       statuses.add(response.statusCode());
     }
     assertEquals(Set.of(200, 401, 403), statuses);
@@ -110,33 +119,50 @@ class SharedGatewayTest {
   }
 
   @Test
+  @Tag("full")
   void aUserWithManySlowUploadsIsRefusedAndAnotherIsServed() throws Exception {
-    URI address = URI.create(gateway.streamsEndpoint());
+    S3Client bens = SdkClients.secure(CLUSTER, gateway, ben);
+    S3Client anns = SdkClients.secure(CLUSTER, gateway, ann);
+    URI upload;
+    try (S3Presigner signer =
+        S3Presigner.builder()
+            .endpointOverride(URI.create(gateway.endpoint()))
+            .region(Region.US_EAST_1)
+            .serviceConfiguration(S3Configuration.builder().pathStyleAccessEnabled(true).build())
+            .credentialsProvider(
+                StaticCredentialsProvider.create(
+                    AwsBasicCredentials.create(ann.id(), ann.secret())))
+            .build()) {
+      upload =
+          signer
+              .presignPutObject(
+                  it ->
+                      it.signatureDuration(Duration.ofHours(1))
+                          .putObjectRequest(put -> put.bucket("ann").key("slow")))
+              .url()
+              .toURI();
+    }
     List<Socket> stalled = new ArrayList<>();
     try {
-      for (int i = 0; i < 70; i++) {
-        Socket socket = tls.getSocketFactory().createSocket(address.getHost(), address.getPort());
+      for (int i = 0; i < 420; i++) {
+        Socket socket = tls.getSocketFactory().createSocket(upload.getHost(), upload.getPort());
         stalled.add(socket);
+        socket.setSoTimeout(30_000);
         socket
             .getOutputStream()
             .write(
-                ("POST /ann/b HTTP/1.1\r\n"
-                        + "Host: localhost\r\n"
-                        + "Content-Length: 9\r\n"
-                        + "Authorization: Bearer "
-                        + ann.id()
-                        + ":"
-                        + ann.secret()
-                        + "\r\n\r\n")
+                ("PUT "
+                        + upload.getRawPath()
+                        + "?"
+                        + upload.getRawQuery()
+                        + " HTTP/1.1\r\nHost: "
+                        + upload.getAuthority()
+                        + "\r\nContent-Length: 9\r\n\r\n")
                     .getBytes(UTF_8));
       }
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                assertEquals(200, as(ben).get("/ben/a").statusCode());
-                return as(ann).get("/ann/a").statusCode() == 503;
-              });
+      assertEquals(3, bens.headObject(it -> it.bucket("ben").key("a")).contentLength());
+      assertEquals(
+          "SlowDown", SdkClients.errorOf(() -> anns.listObjectsV2(it -> it.bucket("ann"))));
       await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(
@@ -153,7 +179,6 @@ class SharedGatewayTest {
                                     each.get("servers").asText() + " " + each.get("user").asText(),
                                 each -> each.get("refusalsPerSecond").asDouble() > 0));
                 as(ben).get("/ben/a");
-                as(ann).get("/ann/a");
                 assertTrue(
                     refused
                         .entrySet()
@@ -175,6 +200,40 @@ class SharedGatewayTest {
         each.close();
       }
     }
-    await().atMost(Duration.ofMinutes(1)).until(() -> as(ann).get("/ann/a").statusCode() == 200);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> anns.headObject(it -> it.bucket("ann").key("a")).contentLength() == 3);
+  }
+
+  @Test
+  void aCompletedUploadReturnsItsChecksumWithoutThoseOfTheParts() throws Exception {
+    S3Client s3 = SdkClients.secure(CLUSTER, gateway, ben);
+    String id =
+        s3.createMultipartUpload(
+                it ->
+                    it.bucket("ben")
+                        .key("summed")
+                        .checksumAlgorithm("CRC32")
+                        .checksumType("FULL_OBJECT"))
+            .uploadId();
+    var part =
+        s3.uploadPart(
+            it ->
+                it.bucket("ben")
+                    .key("summed")
+                    .uploadId(id)
+                    .partNumber(1)
+                    .checksumAlgorithm("CRC32"),
+            RequestBody.fromString("abc"));
+    var completed =
+        s3.completeMultipartUpload(
+            it ->
+                it.bucket("ben")
+                    .key("summed")
+                    .uploadId(id)
+                    .multipartUpload(all -> all.parts(one -> one.partNumber(1).eTag(part.eTag()))));
+    assertEquals("NSRBwg==", completed.checksumCRC32());
+    assertEquals("FULL_OBJECT", completed.checksumTypeAsString());
   }
 }

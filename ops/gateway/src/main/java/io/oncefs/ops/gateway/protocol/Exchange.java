@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.oncefs.ops.gateway.store.BucketRules;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.store.Content;
+import io.oncefs.ops.gateway.store.Digests;
 import io.oncefs.ops.gateway.store.ObjectPath;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.Xml;
@@ -31,6 +32,9 @@ final class Exchange implements AutoCloseable {
 
   /** The directory of the buckets. */
   final String root;
+
+  /** The digests of the object that a multipart upload has become. */
+  @Nullable Digests completed;
 
   private @Nullable Runnable release;
   private @Nullable Runnable releaseSpare;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** The HTTP server of one of the gateway's ports. */
 public final class GatewayServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayServer.class);
-  static final int THREADS_MAX = 200;
+  static final int THREADS_MAX = 400;
   private static final int S3_CONNECTIONS_MAX = 4_096;
   private static final int HEADER_BYTES_MAX = 32 << 10;
 

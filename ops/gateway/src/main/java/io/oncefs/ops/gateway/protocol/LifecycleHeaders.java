@@ -10,7 +10,6 @@ import io.oncefs.ops.gateway.store.ObjectStore;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +28,9 @@ final class LifecycleHeaders {
   static final String MINIMUM_SIZE = "x-amz-transition-default-minimum-object-size";
 
   private static final Logger LOG = LoggerFactory.getLogger(LifecycleHeaders.class);
+
+  /** An HTTP date has a year of four digits. */
+  private static final Instant DATE_LIMIT = Instant.parse("9999-12-31T00:00:00Z");
 
   private record Due(String rule, Instant date) {}
 
@@ -90,8 +92,8 @@ final class LifecycleHeaders {
       T subject = lookup.get();
       for (LifecycleRule each : rules) {
         Instant date = action.due(each, object.key(), subject);
-        // An HTTP date has a year of four digits.
-        if (date != null && date.atOffset(ZoneOffset.UTC).getYear() <= 9_999) {
+
+        if (date != null && date.isBefore(DATE_LIMIT)) {
           all.add(new Due(URLEncoder.encode(each.id(), UTF_8).replace("+", "%20"), date));
         }
       }

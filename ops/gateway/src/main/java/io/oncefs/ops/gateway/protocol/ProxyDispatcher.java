@@ -2,6 +2,7 @@ package io.oncefs.ops.gateway.protocol;
 
 import io.oncefs.ops.gateway.store.Appends;
 import io.oncefs.ops.gateway.store.Buckets;
+import io.oncefs.ops.gateway.store.Digests;
 import io.oncefs.ops.gateway.store.Xml;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
@@ -114,8 +115,26 @@ final class ProxyDispatcher {
         .response
         .getWriter()
         .write(
-            document
-                .toString()
+            withChecksum(exchange, document.toString())
                 .replaceFirst("(?<=<Location>)[^<]*", Matcher.quoteReplacement(url)));
+  }
+
+  /** S3Proxy returns the object's checksum only if the request has repeated those of the parts. */
+  private static String withChecksum(Exchange exchange, String result) {
+    Digests digests = exchange.completed;
+    if (digests == null
+        || digests.algorithm().isEmpty()
+        || result.contains("<Checksum" + digests.algorithm() + ">")) {
+      return result;
+    }
+    String elements =
+        "<Checksum%1$s>%2$s</Checksum%1$s>".formatted(digests.algorithm(), digests.checksum())
+            + (result.contains("<ChecksumType>")
+                ? ""
+                : "<ChecksumType>"
+                    + MpuChecksums.checksumType(digests.checksum())
+                    + "</ChecksumType>");
+    return result.replace(
+        "</CompleteMultipartUploadResult>", elements + "</CompleteMultipartUploadResult>");
   }
 }

@@ -54,7 +54,7 @@ public final class S3Servlet extends HttpServlet {
     this.metrics = new GatewayMetrics(metrics);
     this.audit = audit;
     this.rules = rules;
-    this.threads = FairShares.ofPool(clock, Long.MAX_VALUE, GatewayServer.THREADS_MAX);
+    this.threads = new FairShares(clock, Long.MAX_VALUE, GatewayServer.THREADS_MAX);
     this.crossOrigin = new CrossOrigin(root, rules);
     this.dispatcher = new Dispatcher(new ProxyDispatcher(root, appends), rules);
   }
@@ -65,7 +65,7 @@ public final class S3Servlet extends HttpServlet {
     RequestBody body = new RequestBody(http);
     Operation operation = null;
     Caller caller = null;
-    Runnable release = () -> {};
+    Runnable release = null;
     Map<String, String> corsHeaders = Map.of();
     try {
       S3Request request = new S3Request(http);
@@ -99,15 +99,20 @@ public final class S3Servlet extends HttpServlet {
       }
     } catch (IOException | RuntimeException failure) {
       ErrorResponse error = ErrorResponse.of(failure);
-      if (caller != null) {
+      if (release != null) {
         body.drain();
+      } else if (caller != null) {
+        // Reading the body of a request beyond its user's share would take a thread all the same.
+        response.setHeader("Connection", "close");
       } else if (error.status() == HttpServletResponse.SC_FORBIDDEN) {
         CallContext anonymous = new CallContext("anonymous", Set.of()).from(http.getRemoteAddr());
         audit.denial(anonymous, http.getMethod(), http.getRequestURI(), error.code());
       }
       error.send(http, response, corsHeaders);
     } finally {
-      release.run();
+      if (release != null) {
+        release.run();
+      }
       if (caller != null) {
         callers.release(caller);
       }

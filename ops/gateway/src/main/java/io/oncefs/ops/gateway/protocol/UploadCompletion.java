@@ -118,6 +118,9 @@ final class UploadCompletion {
             HexFormat.of().formatHex(etag.digest()) + "-" + parts.size(),
             upload.algorithm(),
             checksum == null ? "" : checksum.value());
-    return uploads.complete(upload, parts, digests, exchange.request.preconditions("")).etag();
+    Digests completed =
+        uploads.complete(upload, parts, digests, exchange.request.preconditions(""));
+    exchange.completed = completed;
+    return completed.etag();
   }
 }

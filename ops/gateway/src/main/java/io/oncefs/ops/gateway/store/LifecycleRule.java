@@ -131,10 +131,7 @@ public record LifecycleRule(
     }
     if (expiration != null) {
       expiration.require("Expiration", "Days", "Date", "ExpiredObjectDeleteMarker");
-      String marker = expiration.text("ExpiredObjectDeleteMarker");
-      // Some tools send the marker's default beside an age.
-      boolean unsetMarker = expiration.children().size() == 2 && "false".equals(marker);
-      if (expiration.children().size() != 1 && !unsetMarker) {
+      if (expiration.children().size() != 1) {
         throw Xml.malformed("Expiration needs one of Days, Date and ExpiredObjectDeleteMarker.");
       }
     }
@@ -225,7 +222,7 @@ public record LifecycleRule(
    */
   boolean expires(String key, FileInfo file, long nowMillis) {
     Instant expiry = expiryOf(key, file);
-    return expiry != null && expiry.toEpochMilli() <= nowMillis;
+    return expiry != null && !expiry.isAfter(Instant.ofEpochMilli(nowMillis));
   }
 
   private @Nullable Instant expiryOf(String key, FileInfo file) {

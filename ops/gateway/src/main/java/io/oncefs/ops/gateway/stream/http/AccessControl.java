@@ -1,5 +1,7 @@
 package io.oncefs.ops.gateway.stream.http;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.oncefs.ops.gateway.protocol.Callers;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.ops.gateway.stream.StreamError;
@@ -30,6 +32,9 @@ final class AccessControl {
   private final Callers callers;
   private final Audit audit;
   private final Clock clock;
+
+  /** The users of recently verified Authorization headers. It grants no access. */
+  private final Cache<String, String> users = Caffeine.newBuilder().maximumSize(1_000).build();
 
   AccessControl(Callers callers, Audit audit, Clock clock) {
     this.clock = clock;
@@ -64,6 +69,7 @@ final class AccessControl {
     exchange.reconnects =
         "sse".equals(exchange.request.parameter("live"))
             && (signed || exchange.request.lastEventId() != null);
+    exchange.signed = signed;
     if (signed) {
       allowPages(exchange);
     }
@@ -72,8 +78,19 @@ final class AccessControl {
         signed ? bySignature(exchange) : anonymous ? anonymous(exchange) : byToken(exchange);
     exchange.user = anonymous ? FairShares.NO_USER : caller.user();
     exchange.caller = caller;
+    if (exchange.bearer != null) {
+      users.put(exchange.http.getHeaders().get("Authorization"), caller.user());
+    }
     Request.addCompletionListener(exchange.http, failure -> callers.release(caller));
     return caller;
+  }
+
+  /** Returns the user whose share a request takes, if that is known without asking the cluster. */
+  String recognize(Exchange exchange) {
+    String header = exchange.http.getHeaders().get("Authorization");
+    return header == null
+        ? FairShares.NO_USER
+        : Objects.toString(users.getIfPresent(header), FairShares.NO_USER);
   }
 
   private Caller anonymous(Exchange exchange) throws StreamError {

@@ -63,6 +63,15 @@ final class Exchange {
    */
   boolean reconnects;
 
+  /** Whether the request counts against that share. */
+  boolean admitted;
+
+  /**
+   * Whether the sender has only a signed URL, and so must not learn about the cluster or the key's
+   * user.
+   */
+  boolean signed;
+
   private final BodyBudget bodies;
   private final Executor workers;
   private boolean bodyRead;
@@ -191,6 +200,9 @@ final class Exchange {
             http.getMethod(),
             Printable.of(String.valueOf(http.getHttpURI().getPath())),
             message);
+      }
+      if (signed && (error.status() == 403 || error.status() >= 500)) {
+        message = error.status() == 403 ? "permission denied" : "the stream cannot be read now";
       }
       if (reconnects && error.isTransient()) {
         header("Content-Type", "text/event-stream")

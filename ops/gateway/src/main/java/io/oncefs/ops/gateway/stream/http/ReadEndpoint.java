@@ -40,7 +40,7 @@ final class ReadEndpoint {
       Duration longPollTimeout,
       int liveReadersMax) {
     this.liveReadersMax = liveReadersMax;
-    this.places = FairShares.ofQueue(host.clock(), Long.MAX_VALUE, liveReadersMax);
+    this.places = new FairShares(host.clock(), Long.MAX_VALUE, liveReadersMax);
     this.reads = reads;
     this.tails = tails;
     this.host = host;

@@ -84,7 +84,8 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
     this.duplicates = registry.counter("gateway.duplicate-appends");
     this.metrics = new GatewayMetrics(registry);
     this.access = new AccessControl(callers, audit, host.clock());
-    this.workerShares = FairShares.ofPool(host.clock(), Long.MAX_VALUE, WORKERS);
+    this.workerShares =
+        new FairShares(host.clock(), Long.MAX_VALUE, CONNECTIONS_MAX - LIVE_READERS_MAX);
     this.streams = new Streams(host.clock());
     this.creation = new StreamCreation(streams, root, host.entropy());
     this.appends = new StreamAppends(streams, host);
@@ -119,7 +120,15 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
               Response.getContentBytesWritten(response),
               host.clock().nanos() - start);
         });
-    exchange.dispatch(() -> route(exchange));
+    exchange.run(
+        () -> {
+          // A known user's request counts while it waits for a worker too.
+          exchange.user = access.recognize(exchange);
+          if (!exchange.user.equals(FairShares.NO_USER)) {
+            admit(exchange);
+          }
+          exchange.dispatch(() -> route(exchange));
+        });
     return true;
   }
 
@@ -131,9 +140,7 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
     }
     Caller caller = access.authenticate(exchange);
     String path = exchange.request.path();
-    if (!method.equals("GET") || exchange.request.parameter("live") == null) {
-      admit(exchange);
-    }
+    admit(exchange);
     switch (method) {
       case "GET" -> reads.get(exchange, caller);
       case "HEAD" -> head(exchange, caller, path);
@@ -154,14 +161,23 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
     }
   }
 
-  /** Counts a request against its user's share of the workers until it is answered. */
+  /**
+   * Counts a request once against its user's share, until it is answered. Live reads have their
+   * own.
+   */
   private void admit(Exchange exchange) throws StreamError {
+    if (exchange.admitted
+        || (exchange.http.getMethod().equals("GET")
+            && exchange.request.parameter("live") != null)) {
+      return;
+    }
     String user = exchange.user;
     long bytes = Math.max(0, Math.min(exchange.http.getLength(), Limits.RECORD_BYTES_MAX));
     if (!workerShares.tryAcquire(user, bytes)) {
       throw StreamError.overShare(
           503, "you have more than a fair share of the gateway's requests in progress");
     }
+    exchange.admitted = true;
     Request.addCompletionListener(exchange.http, failure -> workerShares.release(user, bytes));
   }
 

@@ -144,7 +144,7 @@ final class DirectoryChecks {
                 ? CheckResult.warn(
                     "privacy",
                     each.toString(),
-                    "it holds secrets, and its mode lets every local account read it",
+                    "it is meant for secrets, and its mode lets every local account read it",
                     "chmod o= " + ShellQuote.of(each))
                 : CheckResult.ok("privacy", each.toString(), "closed to other local accounts"));
       } catch (IOException | UnsupportedOperationException absent) {

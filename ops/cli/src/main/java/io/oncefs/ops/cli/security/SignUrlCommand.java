@@ -60,7 +60,7 @@ final class SignUrlCommand implements Callable<Integer> {
     } else if (lifetime.toSeconds() < 1 || lifetime.compareTo(SignedUrl.LIFETIME_MAX) > 0) {
       throw new CommandFailure(ExitCode.USAGE, "--expires must be from 1s to 7d");
     }
-    URI stream = parse(url);
+    URI stream = URI.create(parse(url).toASCIIString());
     long now = new RealHost(new HaltOnFault()).clock().wallMillis() / 1_000;
     String signed =
         stream.toASCIIString()

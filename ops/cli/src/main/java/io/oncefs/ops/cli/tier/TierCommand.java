@@ -105,6 +105,13 @@ public final class TierCommand {
               .filter(each -> each.name().equals(name))
               .findFirst()
               .orElse(null);
+      if (present == null && url.isEmpty() && !isCode) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "there is no tier named "
+                + Printable.of(name)
+                + "; to define it, add its URL, such as s3://BUCKET/PREFIX");
+      }
       Tier tier =
           requireValid(
               present != null && (keep || url.isEmpty())

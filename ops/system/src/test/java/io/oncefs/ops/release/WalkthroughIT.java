@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.ops.cluster.Ports;
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,9 +14,6 @@ import org.junit.jupiter.api.Timeout;
 /** Runs the walkthrough of the installed manual as one script, which stops at the first failure. */
 @Tag("full")
 class WalkthroughIT {
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```");
-  private static final Pattern PORT = Pattern.compile("\\b96([45]\\d)\\b");
-
   @AutoClose private Installation installed;
 
   @Test
@@ -26,15 +21,8 @@ class WalkthroughIT {
   void aSecureClusterIsMaintainedWithoutAFailedAppend() throws Exception {
     installed = new Installation();
     int firstPort = new Ports().freeRange(22);
-    String script =
-        BLOCK
-            .matcher(Files.readString(installed.directory().resolve("ops/docs/walkthrough.md")))
-            .results()
-            .map(block -> block.group(1))
-            .collect(Collectors.joining());
-    String onFreePorts =
-        PORT.matcher(script)
-            .replaceAll(port -> String.valueOf(firstPort + Integer.parseInt(port.group(1)) - 40));
+    ManualPage page = new ManualPage(installed.directory().resolve("ops/docs/walkthrough.md"));
+    String onFreePorts = ManualPage.onPortsFrom(firstPort, String.join("", page.blocks("sh")));
 
     // The trap ends the background load if a step fails.
     String printed = installed.shell("trap 'touch finished' EXIT\n" + onFreePorts).ok();

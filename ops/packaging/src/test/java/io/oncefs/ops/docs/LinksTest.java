@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every link within the manual leads to a file, and to a heading if it names one. */
+/**
+ * Every link within the manual leads to a file, and to a heading if it names one. ArchiveIT checks
+ * the same for the manual in the release archive.
+ */
 class LinksTest {
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
 
@@ -38,6 +41,20 @@ class LinksTest {
     }
     assertEquals(List.of(), broken);
     assertTrue(links > 20, "only " + links + " links were found");
+  }
+
+  @Test
+  void theIndexListsEveryPage() throws IOException {
+    Path manual = Path.of("../docs");
+    String index = Files.readString(manual.resolve("README.md"));
+    try (Stream<Path> files = Files.walk(manual)) {
+      assertEquals(
+          List.of("README.md"),
+          files
+              .map(file -> manual.relativize(file).toString())
+              .filter(page -> page.endsWith(".md") && !index.contains("](" + page + ")"))
+              .toList());
+    }
   }
 
   private static List<String> anchors(Path page) throws IOException {

@@ -13,6 +13,7 @@
 <project name="assemble" default="assemble">
   <property name="dist" location="${dist.directory}"/>
   <property name="root" location="${basedir}/../.."/>
+  <property name="generated" location="${project.build.directory}/archive"/>
 
   <condition property="musl">
     <resourcecount when="greater" count="0">
@@ -118,16 +119,25 @@
     <touch file="${dist}/built"/>
   </target>
 
-  <target name="archive" unless="${release.skip}">
+  <!-- The archive has no sources. So its README does not begin with the build, and links to sources become plain text. -->
+  <target name="manual" unless="${release.skip}">
+    <delete dir="${generated}"/>
+    <copy todir="${generated}">
+      <fileset dir="${root}" includes="README.md ops/docs/**/*.*"/>
+    </copy>
+    <loadfile property="readme.start" srcFile="${basedir}/readme-archive.md" encoding="UTF-8"/>
+    <replaceregexp file="${generated}/README.md" match="(?s)## Run and test\n.*?(?=## Bootstrap)" replace="@START@" encoding="UTF-8"/>
+    <replace file="${generated}/README.md" token="@START@" value="${readme.start}" encoding="UTF-8" failOnNoReplacements="true"/>
+    <replaceregexp match="\[([^\[\]]+)\]\((?!https?:)[^)]+(?:\.java|\.proto|/model/README\.md)\)" replace="\1" flags="g" encoding="UTF-8">
+      <fileset dir="${generated}" includes="**/*.md"/>
+    </replaceregexp>
+  </target>
+
+  <target name="archive" depends="manual" unless="${release.skip}">
     <property name="top" value="oncefs-${project.version}"/>
     <delete>
       <fileset dir="${dist}/.." includes="oncefs-*.tar.gz"/>
     </delete>
-    <property name="generated" location="${project.build.directory}/archive"/>
-    <copy file="${root}/README.md" todir="${generated}" overwrite="true"/>
-    <loadfile property="readme.start" srcFile="${basedir}/readme-archive.md" encoding="UTF-8"/>
-    <replaceregexp file="${generated}/README.md" match="(?s)## Run and test\n.*?(?=## Bootstrap)" replace="@START@" encoding="UTF-8"/>
-    <replace file="${generated}/README.md" token="@START@" value="${readme.start}" encoding="UTF-8" failOnNoReplacements="true"/>
     <pathconvert property="bundled">
       <fileset dir="${dist}/lib" includes="**/*.jar"/>
     </pathconvert>
@@ -141,12 +151,12 @@
       <tarfileset dir="${dist}" includes="bin/*" prefix="${top}" filemode="755"/>
       <tarfileset dir="${dist}" includes="built lib/** native/*" excludes="lib/*.jsa*" prefix="${top}"/>
       <tarfileset dir="${basedir}" includes="conf/*" prefix="${top}"/>
-      <tarfileset dir="${root}" includes="LICENSE NOTICE ops/docs/**/*.*" prefix="${top}"/>
+      <tarfileset dir="${root}" includes="LICENSE NOTICE" prefix="${top}"/>
       <tarfileset dir="${generated}" prefix="${top}"/>
       <tarfileset file="${root}/client/hadoop/target/oncefs-hadoop-${project.version}.jar" prefix="${top}/connectors"/>
       <tarfileset file="${root}/client/flink/target/oncefs-flink-${project.version}.jar" prefix="${top}/connectors"/>
       <tarfileset file="${root}/client/kafka/target/oncefs-kafka-${project.version}.zip" prefix="${top}/connectors"/>
-      <tarfileset dir="${root}" includes="ops/deploy/*/*/**" excludes="**/entrypoint **/restart*" prefix="${top}"/>
+      <tarfileset dir="${root}" includes="ops/deploy/*/*/**" excludes="**/entrypoint **/restart* **/helm/check" prefix="${top}"/>
       <tarfileset dir="${root}" includes="ops/deploy/container/entrypoint ops/deploy/helm/restart" prefix="${top}" filemode="755"/>
     </tar>
   </target>

@@ -14,9 +14,13 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -28,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The release archive works for an ordinary user from a read-only directory. */
 @Tag("long")
 class ArchiveIT {
+  private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
+
   @AutoClose private static Installation installed;
 
   @BeforeAll
@@ -140,6 +146,52 @@ class ArchiveIT {
 
     assertEquals(readme.indexOf("\n## "), readme.indexOf("\n## Run\n"));
     assertFalse(readme.substring(0, readme.indexOf("## Bootstrap")).contains("mvn"));
+  }
+
+  /**
+   * The archive's manual lacks the sources and a part of the README, so LinksTest is not enough.
+   */
+  @Test
+  void everyLinkOfTheManualLeadsIntoTheArchive() throws Exception {
+    List<Path> pages;
+    try (Stream<Path> files = Files.walk(installed.directory())) {
+      pages = files.filter(file -> file.toString().endsWith(".md")).toList();
+    }
+    List<String> dead = new ArrayList<>();
+    for (Path page : pages) {
+      for (Matcher link = LINK.matcher(prose(page)); link.find(); ) {
+        Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+        if (!Files.exists(target)
+            || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+          dead.add(installed.directory().relativize(page) + ": " + link.group());
+        }
+      }
+    }
+
+    assertEquals(List.of(), dead);
+    assertTrue(pages.contains(installed.directory().resolve("ops/docs/README.md")));
+  }
+
+  private static String prose(Path page) throws IOException {
+    return Files.readString(page).replaceAll("(?ms)^```.*?^```", "");
+  }
+
+  private static List<String> anchors(Path page) throws IOException {
+    return prose(page)
+        .lines()
+        .filter(line -> line.startsWith("#"))
+        .map(line -> line.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 -]", "").strip())
+        .map(heading -> heading.replace(' ', '-'))
+        .toList();
+  }
+
+  @Test
+  void theChartComesWithoutTheScriptsThatTestIt() throws Exception {
+    try (Stream<Path> files = Files.list(installed.directory().resolve("ops/deploy/helm"))) {
+      assertEquals(
+          Set.of("oncefs", "restart"),
+          files.map(file -> file.getFileName().toString()).collect(Collectors.toSet()));
+    }
   }
 
   private static Path connector(String name, String suffix) {

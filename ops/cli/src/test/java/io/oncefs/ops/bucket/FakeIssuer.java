@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -101,7 +102,7 @@ final class FakeIssuer implements AutoCloseable {
   private String issue(String template) {
     String id = "temporary-" + expiries.size();
     expiries.put(id, millis.getAsLong() + lifetime.toMillis());
-    return template.formatted(id, Instant.ofEpochMilli(expiries.get(id)));
+    return String.format(Locale.ROOT, template, id, Instant.ofEpochMilli(expiries.get(id)));
   }
 
   private static void send(HttpExchange call, int status, String body) throws IOException {

@@ -127,7 +127,7 @@ class BrowserStreamTest {
       String query =
           new SignedUrl("/logs/orders", Instant.now().getEpochSecond() + 3_600)
               .query(key.id(), key.secret());
-      HttpServer site = serve(PAGE.formatted(url + "?offset=-1&live=sse&" + query));
+      HttpServer site = serve(PAGE.replace("%s", url + "?offset=-1&live=sse&" + query));
       try {
         browser.open("http://127.0.0.1:" + site.getAddress().getPort() + "/");
         follow(fs, gateway, browser);

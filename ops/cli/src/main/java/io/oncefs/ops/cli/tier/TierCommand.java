@@ -9,6 +9,7 @@ import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.ops.text.Counted;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
@@ -18,6 +19,7 @@ import io.oncefs.protocol.tier.Tier;
 import io.oncefs.protocol.tier.TierStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -137,7 +139,9 @@ public final class TierCommand {
   }
 
   private boolean isGiven(String option) {
-    return spec.subcommands().get("set").getParseResult().hasMatchedOption(option);
+    return Objects.requireNonNull(spec.subcommands().get("set"))
+        .getParseResult()
+        .hasMatchedOption(option);
   }
 
   private static Tier definition(
@@ -181,7 +185,7 @@ public final class TierCommand {
       settings.put("endpoint", tier.endpoint().isEmpty() ? "Amazon S3" : tier.endpoint());
       settings.put("region", tier.region());
     }
-    settings.put("minimum size", tier.minChunkBytes() + " bytes");
+    settings.put("minimum size", Counted.of(tier.minChunkBytes(), "byte"));
     return settings;
   }
 

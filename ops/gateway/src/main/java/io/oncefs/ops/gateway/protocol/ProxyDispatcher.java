@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import org.eclipse.jetty.util.StringUtil;
 import org.gaul.s3proxy.AccessGrant;
@@ -128,7 +129,11 @@ final class ProxyDispatcher {
       return result;
     }
     String elements =
-        "<Checksum%1$s>%2$s</Checksum%1$s>".formatted(digests.algorithm(), digests.checksum())
+        String.format(
+                Locale.ROOT,
+                "<Checksum%1$s>%2$s</Checksum%1$s>",
+                digests.algorithm(),
+                digests.checksum())
             + (result.contains("<ChecksumType>")
                 ? ""
                 : "<ChecksumType>"

@@ -72,17 +72,17 @@ public final class FloodWorkload extends ActorWorkload {
   @Override
   protected List<Actor> actors(SimClient client, int index) {
     if (index == QUIET) {
-      client.intercept(this::watched, this::watched);
+      client.intercept(this::watchChunkCalls, this::watchMasterCalls);
       quiet = new Sender(this, client, null);
       return List.of(quiet);
     } else if (index == FLOODER) {
-      client.intercept(this::repeated, this::repeated);
+      client.intercept(this::repeatAppends, this::repeatChanges);
       return List.of(new Sender(this, client, quiet));
     }
     return List.of();
   }
 
-  private ChunkCalls repeated(ChunkCalls calls) {
+  private ChunkCalls repeatAppends(ChunkCalls calls) {
     return (to, request, timeoutNanos, listener) -> {
       calls.call(to, request, timeoutNanos, listener);
       for (int i = 0; i < COPIES && request instanceof ChunkRequest.Append; i++) {
@@ -91,7 +91,7 @@ public final class FloodWorkload extends ActorWorkload {
     };
   }
 
-  private MasterCalls repeated(MasterCalls calls) {
+  private MasterCalls repeatChanges(MasterCalls calls) {
     return (address, request, timeoutNanos, listener) -> {
       calls.call(address, request, timeoutNanos, listener);
       for (int i = 0; i < COPIES && request instanceof MasterRequest.Change; i++) {
@@ -110,12 +110,12 @@ public final class FloodWorkload extends ActorWorkload {
         (failure, detail) -> {});
   }
 
-  private ChunkCalls watched(ChunkCalls calls) {
+  private ChunkCalls watchChunkCalls(ChunkCalls calls) {
     return (to, request, timeoutNanos, listener) ->
         calls.call(to, request, timeoutNanos, neverRefused(request, listener));
   }
 
-  private MasterCalls watched(MasterCalls calls) {
+  private MasterCalls watchMasterCalls(MasterCalls calls) {
     return (address, request, timeoutNanos, listener) ->
         calls.call(address, request, timeoutNanos, neverRefused(request, listener));
   }

@@ -20,7 +20,9 @@ import io.oncefs.protocol.mirror.MirrorStatus.Activity;
 import io.oncefs.protocol.mirror.MirrorStatus.Phase;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.runtime.FaultHandler;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
@@ -38,6 +40,10 @@ final class CheckedMirror {
   private final ActorWorkload.Run run;
   private final SplittableRandom random;
   private final List<SimMirror> processes;
+
+  /** The copies that an ordinary writer has appended to just after the promotion. */
+  private final Set<FileId> strayAppends = new HashSet<>();
+
   private boolean promoting;
   private String refusal = "";
 
@@ -140,11 +146,22 @@ final class CheckedMirror {
                                       && OperationFailed.failureOf(thrown).kind()
                                           == Failure.Kind.PERMISSION_DENIED,
                                   CoverageProbe.MIRROR_REFUSED_WRITER);
+                              if (thrown == null) {
+                                strayAppends.add(file);
+                              }
                               if (thrown == null && oracle.phase() != Phase.PROMOTED) {
                                 run.anomaly(
                                     "an ordinary writer has appended to " + file + " in a mirror");
                               }
                             }));
+  }
+
+  /** Returns whether a file below a directory of the copy has got a byte from that writer. */
+  boolean hasStrayAppendBelow(String directory) {
+    return oracle.target.entries.entrySet().stream()
+        .anyMatch(
+            each ->
+                each.getKey().startsWith(directory) && strayAppends.contains(each.getValue().id()));
   }
 
   /** Kills both processes, and checks that the status says so. */

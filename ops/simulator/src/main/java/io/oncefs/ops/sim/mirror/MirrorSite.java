@@ -100,10 +100,12 @@ public final class MirrorSite {
     mirror.awaitPromotion();
     steady.stop();
     mirror.check();
-    // A forced promotion sets an incomplete file aside, so a consumer rightly misses that input.
-    if (new SiteTree(target, ROOT)
-        .files("/" + SiteLocalPaths.DIVERGED).stream()
-            .noneMatch(each -> each.path().contains("/consume/"))) {
+    // A forced promotion sets an incomplete file aside, so a consumer rightly misses that input. A
+    // stray byte rightly stops it too.
+    if (!mirror.hasStrayAppendBelow("/consume/")
+        && new SiteTree(target, ROOT)
+            .files("/" + SiteLocalPaths.DIVERGED).stream()
+                .noneMatch(each -> each.path().contains("/consume/"))) {
       failOver.accept(mirror.operator, ROOT);
     }
     local.finish();

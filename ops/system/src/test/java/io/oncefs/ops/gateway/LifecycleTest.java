@@ -43,6 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CORSRule;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.Tag;
@@ -512,7 +513,9 @@ class LifecycleTest {
                             .key("parts")
                             .uploadId(upload.uploadId())
                             .multipartUpload(
-                                all -> all.parts(part -> part.partNumber(1).eTag(etag))))
+                                all ->
+                                    all.parts(
+                                        CompletedPart.builder().partNumber(1).eTag(etag).build())))
                 .expiration())) {
       assertTrue(
           String.valueOf(header).endsWith("00:00:00 GMT\", rule-id=\"a%20%22b%22\""), header);

@@ -36,6 +36,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
 /** Two users share a secure gateway: signed URLs, and fair shares. */
@@ -232,7 +233,10 @@ class SharedGatewayTest {
                 it.bucket("ben")
                     .key("summed")
                     .uploadId(id)
-                    .multipartUpload(all -> all.parts(one -> one.partNumber(1).eTag(part.eTag()))));
+                    .multipartUpload(
+                        all ->
+                            all.parts(
+                                CompletedPart.builder().partNumber(1).eTag(part.eTag()).build())));
     assertEquals("NSRBwg==", completed.checksumCRC32());
     assertEquals("FULL_OBJECT", completed.checksumTypeAsString());
   }

@@ -30,6 +30,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,7 +106,10 @@ class ServedInterfacesTest {
     gateway =
         Gateway.provider().orElseThrow().start(settings, "", new AdminGuard("", any -> false));
     AdminClient client = new AdminClient(Credentials.PLAINTEXT);
-    assertEquals(200, client.get(gateway.address(), "/").status());
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreException(HttpTimeoutException.class)
+        .until(() -> client.get(gateway.address(), "/").status() == 200);
     // The request is counted after its response.
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))

@@ -13,12 +13,15 @@ import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cli.Main;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.cluster.Loopback;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.cluster.ServerProcess;
+import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import io.oncefs.ops.s3.SignedUrl;
 import io.oncefs.ops.testbed.TestCluster;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +34,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -88,23 +90,9 @@ class BrowserStreamTest {
   @Test
   void aPageGetsEachRecordOnceAcrossAKilledGateway() throws Exception {
     int port = new Ports().freeRange(3);
-    Path archive = Files.createDirectories(directory.resolve("archive"));
-    Path archiveKey = directory.resolve("archive-key");
-    assertEquals(
-        0,
-        CommandResult.run(
-                "metadata", "archive-key", "-Doncefs.master.archive-key-file=" + archiveKey)
-            .exit());
+
     try (LocalCluster cluster =
-            TestCluster.start(
-                new DeploymentHome(directory.resolve("cluster")),
-                1,
-                5,
-                Map.of(
-                    "oncefs.master.archive",
-                    archive.toString(),
-                    "oncefs.master.archive-key-file",
-                    archiveKey.toString()));
+            TestCluster.start(new DeploymentHome(directory.resolve("cluster")), 1, 5);
         OnceFs fs = cluster.connect();
         ServerProcess gateway = gateway(cluster, port);
         Browser browser = new Browser(directory)) {
@@ -149,6 +137,22 @@ class BrowserStreamTest {
     }
   }
 
+  @Test
+  void thePageShowsTheLagOfTheArchive() throws Exception {
+    String key = "-Doncefs.master.archive-key-file=" + directory.resolve("archive-key");
+    assertEquals(0, CommandResult.run("metadata", "archive-key", key).exit());
+    List<String> settings =
+        List.of(
+            key,
+            "-Doncefs.master.archive=" + Files.createDirectories(directory.resolve("archive")));
+    try (ProcessCluster cluster =
+            ProcessCluster.start(directory.resolve("cluster"), Loopback.of(1, 1).with(settings));
+        Browser browser = new Browser(directory)) {
+      browser.open("http://" + MasterPorts.http(cluster.masters()) + "/");
+      browser.awaitText("archive", "archive.*\\t[0-9,]+\\t[0-9.]+ s\\tworking");
+    }
+  }
+
   private static void follow(OnceFs fs, ServerProcess gateway, Browser browser) throws Exception {
     StringBuilder expected = new StringBuilder();
     for (int order = 1; order <= 600; order++) {
@@ -183,7 +187,7 @@ class BrowserStreamTest {
     browser.awaitText("feeds", "/logs\t.*yes");
     browser.awaitText("policies", "/<b>cold\t3\\+2\t0s\tno");
     browser.awaitText("consumers", "audit\t/logs\t1\t2.2 KiB");
-    browser.awaitText("archive", "archive\t[0-9,]+\t[0-9.]+ s\tworking");
+    browser.awaitText("archive", "None");
     browser.awaitText("codes", "3\\+2\t1\t3.0 MiB\t5.0 MiB\t4.0 MiB\t0 B\t0\t0");
     browser.awaitText("tiers", "None");
     cluster.killLastChunkserver();

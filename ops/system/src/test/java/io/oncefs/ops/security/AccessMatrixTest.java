@@ -295,7 +295,9 @@ class AccessMatrixTest {
                   || sender.role() == Role.ADMIN
                   || (sender.role() != null && FOR_EVERY_IDENTITY.contains(route))
                   || (sender.role() == Role.MASTER
-                      && (route == Route.RAFT_STATUS || route == Route.DISKS));
+                      && (route == Route.RAFT_STATUS
+                          || route == Route.DISKS
+                          || route == Route.LOAD));
           boolean action = route.kind().name().endsWith("ACTION");
           if (!mayPass) {
             assertRefused(

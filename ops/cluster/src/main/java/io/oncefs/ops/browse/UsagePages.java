@@ -10,6 +10,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.Tally;
+import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.TierStatus;
 import java.util.List;
 import java.util.Locale;
@@ -42,6 +43,7 @@ final class UsagePages {
       long damaged,
       String error,
       boolean code,
+      long storedBytes,
       long savedBytes,
       long degraded) {}
 
@@ -84,6 +86,7 @@ final class UsagePages {
                         each.damaged(),
                         each.error(),
                         each.tier().isCode(),
+                        storedBytes(each),
                         savedBytes(each, master.replication()),
                         Optional.ofNullable(each.tier().code())
                             .map(master::degradedStripes)
@@ -107,7 +110,13 @@ final class UsagePages {
    * Returns the space on the chunkservers that a tier saves, if its chunks had that many replicas.
    */
   private static long savedBytes(TierStatus tier, int replication) {
-    return tier.logicalBytes() * replication - (tier.tier().isCode() ? tier.bytes() : 0);
+    return tier.logicalBytes() * replication - (tier.tier().isCode() ? storedBytes(tier) : 0);
+  }
+
+  /** Returns the size of a tier's images, with the parity fragments of an erasure code. */
+  private static long storedBytes(TierStatus tier) {
+    ErasureCode code = tier.tier().code();
+    return code == null ? tier.bytes() : tier.bytes() * code.fragments() / code.data();
   }
 
   private static Map<String, Object> policies(CallerSession session, long after)

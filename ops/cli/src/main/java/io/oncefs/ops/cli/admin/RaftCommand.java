@@ -61,9 +61,7 @@ public final class RaftCommand extends QuorumCommands {
             ownStatus.at("/node/id").asText(),
             raft,
             ownStatus.path("role").asText(),
-            leadersView == null
-                ? !leader.path("leader").isNull()
-                : leadersView.path("voter").asBoolean(),
+            leadersView == null ? votes(ownStatus) : leadersView.path("voter").asBoolean(),
             ownStatus.path("term").asLong(),
             ownStatus.at("/log/committedIndex").asLong(),
             ownStatus.at("/log/appliedIndex").asLong(),
@@ -85,6 +83,15 @@ public final class RaftCommand extends QuorumCommands {
       }
     }
     return grid;
+  }
+
+  /** Returns whether a master is a voter in its own view. Its status lists only the other ones. */
+  static boolean votes(JsonNode status) {
+    int others = 0;
+    for (JsonNode each : status.path("peers")) {
+      others += each.path("voter").asBoolean() ? 1 : 0;
+    }
+    return status.at("/quorum/voters").asInt() > others;
   }
 
   private static @Nullable JsonNode peer(JsonNode status, String raftAddress) {

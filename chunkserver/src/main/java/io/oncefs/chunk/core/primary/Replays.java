@@ -26,7 +26,8 @@ final class Replays {
       new Refused(
           Code.PERMISSION_DENIED,
           0,
-          "the file is in a mirror, which is read-only until `oncefs mirror promote`");
+          "the file is in a mirror, which is read-only; write to the source that"
+              + " `oncefs mirror status` names");
 
   /** The nonce of the writers that are opened here. No client holds their epochs. */
   private static final long NONCE = 1;

@@ -164,7 +164,8 @@ public final class MirrorIndex {
         path
             + (stage.isSource()
                 ? " is read-only, because a switchover is moving its writers to another site"
-                : " is a mirror, which is read-only until `oncefs mirror promote`"));
+                : " is a mirror, which is read-only; write to the source that"
+                    + " `oncefs mirror status` names"));
   }
 
   /** Returns the {@link io.oncefs.protocol.ChunkDescription#mirrorVersion} of a file's tail. */

@@ -191,7 +191,7 @@ public final class MirrorCommand {
                   ? "this site had nothing that the other lacks"
                   : "what only this site had is in " + reversal.diverged()),
           Map.of("copiedBytes", reversal.copiedBytes(), "diverged", reversal.diverged()));
-      options.say("start `oncefs mirror run` to keep the copy current");
+      options.say("to keep the copy current, start the mirror's process again");
     }
     return 0;
   }
@@ -322,6 +322,7 @@ public final class MirrorCommand {
         return preview(mirrorAt(fs, path), force, options);
       }
       MirrorInfo before = mirrorAt(fs, path);
+      long lagMillis = millisSince(before.currentAsOf());
       Retention copied = fs.retentions().get(path);
       fs.promoteMirror(path, force);
       for (MirrorInfo each : fs.mirrors()) {
@@ -335,6 +336,7 @@ public final class MirrorCommand {
                   : "promoted; the copy lacks some of what " + each.source() + " had");
         }
       }
+      liveSourceWarning(before, lagMillis).ifPresent(options::say);
       String aside = mirrorAt(fs, path).diverged();
       if (!aside.isEmpty() && !aside.equals(before.diverged())) {
         options.say("the files that were not copied completely are in " + aside);
@@ -348,6 +350,17 @@ public final class MirrorCommand {
       }
     }
     return 0;
+  }
+
+  /** Returns a warning if the mirror is so current that its source is probably still running. */
+  static Optional<String> liveSourceWarning(MirrorInfo mirror, long lagMillis) {
+    boolean live = mirror.state() == MirrorInfo.State.FOLLOWING && lagMillis < 10_000;
+    return live
+        ? Optional.of(
+            "warning: the source was running a few seconds ago. After a promotion both sites accept"
+                + " appends, so stop the source's writers, and reverse the mirror there. A"
+                + " switchover avoids that.")
+        : Optional.empty();
   }
 
   private static MirrorInfo mirrorAt(OnceFs fs, String path) throws OnceFsException {
@@ -392,6 +405,7 @@ public final class MirrorCommand {
           "the copy is incomplete, so a promotion needs --force; `oncefs mirror verify` lists all"
               + " differences if the source runs");
     }
+    liveSourceWarning(mirror, millisSince(mirror.currentAsOf())).ifPresent(options::say);
     if (mirror.skippedBytes() + mirror.skippedEntries() > 0) {
       options.say(
           "the mirror has skipped "

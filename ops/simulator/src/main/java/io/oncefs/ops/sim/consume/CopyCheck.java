@@ -98,7 +98,10 @@ final class CopyCheck {
             .filter(each -> !each.label().startsWith(ConsumerWorkload.LATE_LABEL))
             .toList();
     Set<Long> offsets = copied.stream().map(Copied::offset).collect(Collectors.toSet());
-    for (long offset = 0; offset < file.firstOffset(); offset += size) {
+    // A mirror can have a file under its hidden first name, and lack what the source has trimmed
+    // since the rename. No consumer reads that copy, so none reports the loss.
+    boolean isHiddenCopy = name.isEmpty() && !pipeline.root().isEmpty();
+    for (long offset = 0; offset < file.firstOffset() && !isHiddenCopy; offset += size) {
       require(
           offsets.contains(offset) || pipeline.losses().wasTrimmed(name, offset),
           "the trimmed record at " + offset + " of " + file.path() + " was skipped silently");

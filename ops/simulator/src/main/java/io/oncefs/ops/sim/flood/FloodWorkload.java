@@ -131,9 +131,11 @@ public final class FloodWorkload extends ActorWorkload {
         listener::onFailure);
   }
 
+  /** An admitted append that waits too long, as in an outage of the masters, has the same code. */
   private static boolean isOverload(Object reply) {
     return (reply instanceof ChunkReply.Refused refused
-            && refused.code() == ChunkReply.Refused.Code.OVERLOADED)
+            && refused.code() == ChunkReply.Refused.Code.OVERLOADED
+            && !refused.message().contains("is waiting for its writer table"))
         || (reply instanceof MasterReply.Failed failed && failed.message().contains("overloaded"));
   }
 

@@ -123,7 +123,9 @@ final class TimedFaultInjector {
   }
 
   private void killForLull(SimServer server) {
-    if (server.isUp() && cluster.servers.stream().allMatch(SimNode::isUp)) {
+    // The end of the faults also ends a lull.
+    boolean lulling = cluster.idleUntilNanos > 0;
+    if (lulling && server.isUp() && cluster.servers.stream().allMatch(SimNode::isUp)) {
       server.kill();
       cluster.scheduler.after(
           LULL_NANOS,

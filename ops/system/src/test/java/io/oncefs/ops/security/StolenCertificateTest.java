@@ -68,6 +68,27 @@ class StolenCertificateTest {
   }
 
   @Test
+  void aKeyWhoseTokenWasRevokedIsListedAsRevoked() throws IOException {
+    AccessKey key = new AccessKeys(CLUSTER.admin).create("dora", List.of());
+    assertTrue(listedRowOf(key).endsWith("false"));
+
+    run(0, "token revoke " + TokenInfo.idOf(key.token()));
+
+    assertTrue(listedRowOf(key).endsWith("true"));
+    run(0, "access-key revoke " + key.id());
+  }
+
+  private static String listedRowOf(AccessKey key) {
+    return run(0, "access-key ls")
+        .out()
+        .lines()
+        .filter(each -> each.startsWith(key.id()))
+        .findFirst()
+        .orElseThrow()
+        .strip();
+  }
+
+  @Test
   @Tag("long")
   void nothingThatTheCertificateObtainedWorksAfterTheRemedy() throws Exception {
     Path stolen = CLUSTER.home.directory().resolve("stolen");

@@ -13,7 +13,9 @@ import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,14 +72,21 @@ public final class AccessKeyCommand {
   @Command(name = "ls", mixinStandardHelpOptions = true, description = "Lists the keys.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, OnceFsException {
-    Grid grid = Grid.of("id", "user", "token", "issuer");
+    Grid grid = Grid.of("id", "user", "token", "issuer", "revoked");
     try (OnceFs fs = cluster.connect()) {
-      for (AccessKey each : new AccessKeys(fs).list()) {
+      List<AccessKey> keys = new AccessKeys(fs).list();
+      Set<String> tokens =
+          keys.stream().allMatch(each -> each.token().isEmpty())
+              ? Set.of()
+              : fs.tokens().stream().map(TokenInfo::id).collect(Collectors.toSet());
+      for (AccessKey each : keys) {
+        String token = each.token().isEmpty() ? null : TokenInfo.idOf(each.token());
         grid.row(
             each.id(),
             each.user(),
-            each.token().isEmpty() ? null : TokenInfo.idOf(each.token()),
-            each.issuer().isEmpty() ? null : each.issuer());
+            token,
+            each.issuer().isEmpty() ? null : each.issuer(),
+            token != null && !tokens.contains(token));
       }
     }
     options.output().print(grid);

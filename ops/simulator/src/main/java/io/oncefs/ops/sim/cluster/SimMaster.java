@@ -19,6 +19,7 @@ import io.oncefs.runtime.FaultHandler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A master and its disk. */
@@ -117,6 +118,14 @@ public final class SimMaster extends SimNode {
     return node != null && log != null && log.isReadyLeader() && node.status().counted()
         ? node.status()
         : null;
+  }
+
+  /** Does what {@code metadata report --stop-waiting} does, if this master leads. */
+  public void endSalvageIfLeading() {
+    MasterNode node = running;
+    if (node != null && log != null && log.isReadyLeader()) {
+      CompletableFuture<Boolean> unused = node.endSalvage();
+    }
   }
 
   /**

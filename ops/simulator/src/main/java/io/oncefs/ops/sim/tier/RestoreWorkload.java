@@ -303,6 +303,9 @@ public final class RestoreWorkload extends ActorWorkload {
     moveFor(client, 6 * SECOND);
     cluster.bucket.setFaults(Set.of(), 0);
     if (lateTier != null) {
+      if (cluster.read(Counters::level).includes(FeatureLevel.V9) && random.nextBoolean()) {
+        salvage.stopWaiting();
+      }
       run.stepFor(25 * SECOND, "the restored tails to be sealed");
       MasterReply.Tiers status =
           run.await(

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * Runs {@link SalvageLoad} from before the restored entry until the masters are lost, and checks
  * the salvage. Every acknowledged record must be at its offset or in {@code /lost+found}, and no
  * transaction may be torn. A file with only plain appends must be complete, and its writer must go
- * on without a duplicate.
+ * on without a duplicate, unless the operator has stopped waiting for the salvage.
  */
 final class SalvageWorkload extends ActorWorkload {
   private static final long SECOND = 1_000_000_000L;
@@ -62,6 +62,7 @@ final class SalvageWorkload extends ActorWorkload {
   private final Set<ChunkId> released = new HashSet<>();
   private @Nullable SimClient application;
   private boolean stopped;
+  private boolean endedEarly;
 
   SalvageWorkload(SimCluster cluster, Run run) {
     super(cluster, run, 0);
@@ -144,6 +145,12 @@ final class SalvageWorkload extends ActorWorkload {
             .handle((opened, failed) -> true);
   }
 
+  /** Lets the restored files grow before the salvage is complete, as an impatient operator does. */
+  void stopWaiting() {
+    endedEarly = true;
+    cluster.masters.forEach(SimMaster::endSalvageIfLeading);
+  }
+
   void awaitSalvage(SimClient client) {
     await(client, () -> salvage().equals(Optional.of(SalvageStatus.COMPLETE)), "the salvage");
   }
@@ -189,6 +196,27 @@ final class SalvageWorkload extends ActorWorkload {
     if (application.isUp()) {
       run.stepFor(SimClient.REQUEST_NANOS + 5 * SECOND, "the last appends to end");
     }
+    String lost = findLostRecord(client, held);
+    // After an early end, the salvage goes on whenever a chunk turns up.
+    for (int seconds = 0; endedEarly && lost != null && seconds < WAIT_SECONDS_MAX; seconds += 20) {
+      run.stepFor(20 * SECOND, "late chunks to be salvaged");
+      lost = findLostRecord(client, held);
+    }
+    if (lost != null) {
+      run.anomaly(lost);
+    }
+    verifyTransactions(client);
+    if (!endedEarly) {
+      load.files.subList(0, SalvageLoad.PLAIN_FILES).forEach(each -> resume(client, each));
+    }
+    application.kill();
+    if (!held) {
+      delete(client, SalvageLoad.path(SalvageLoad.FILES - 1));
+    }
+  }
+
+  /** Describes an acknowledged record that is not where it must be, or returns null. */
+  private @Nullable String findLostRecord(SimClient client, boolean held) {
     List<SalvagedFile> report = cluster.read(rows -> SalvagedFile.list(rows, 0)).files();
     Map<FileId, Content> contents = new HashMap<>();
     List<Content> apart = new ArrayList<>();
@@ -206,39 +234,32 @@ final class SalvageWorkload extends ActorWorkload {
         apart.add(content(client, each.id()));
       }
     }
-    for (Acknowledged each :
-        List.copyOf(
-            load.acknowledged)) { // Without an archive, a truncation of the lost masters frees
-      // chunks that the restored file has.
+    for (Acknowledged each : List.copyOf(load.acknowledged)) {
+      // Without an archive, a truncation of the lost masters frees chunks that the restored file
+      // has.
       if (held || !each.file().equals(edited)) {
         Content own = contents.computeIfAbsent(each.file(), file -> content(client, file));
         boolean inPlace =
             each.offset() < 0 ? own.count(each.bytes()) == 1 : own.has(each.bytes(), each.offset());
         if (!inPlace
             && !each.cut()
-            && (isPlain(each.file())
+            && ((isPlain(each.file()) && !endedEarly)
                 || apart.stream()
                     .noneMatch(
                         other ->
                             each.offset() < 0
                                 ? other.count(each.bytes()) > 0
                                 : other.has(each.bytes(), each.offset())))) {
-          run.anomaly(
-              "an acknowledged record of "
-                  + each.file()
-                  + " at "
-                  + each.offset()
-                  + " is lost; the report is "
-                  + report);
+          return "an acknowledged record of "
+              + each.file()
+              + " at "
+              + each.offset()
+              + " is lost; the report is "
+              + report;
         }
       }
     }
-    verifyTransactions(client);
-    load.files.subList(0, SalvageLoad.PLAIN_FILES).forEach(each -> resume(client, each));
-    application.kill();
-    if (!held) {
-      delete(client, SalvageLoad.path(SalvageLoad.FILES - 1));
-    }
+    return null;
   }
 
   private boolean isPlain(FileId file) {

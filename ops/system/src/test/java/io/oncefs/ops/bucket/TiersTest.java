@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,13 +137,12 @@ class TiersTest {
                   Map.of("oncefs.chunkserver.tier-credentials", credentials.toString()));
           OnceFs fs = OnceFs.connect(started.masters())) {
         cluster = started;
-        assertTrue(
-            exits(0, "tier set archive S3://cold/once --endpoint " + store.endpoint())
-                .err()
-                .startsWith("defined the tier archive: bucket s3://cold/once/"));
+        String defined =
+            said(exits(0, "tier set archive S3://cold/once --endpoint " + store.endpoint()));
+        assertTrue(defined.startsWith("defined the tier archive: bucket s3://cold/once/"), defined);
         assertEquals(
             "changed the tier archive: minimum size 1024 bytes (was 1048576 bytes)",
-            exits(0, "tier set archive --min-size 1K").err().strip());
+            said(exits(0, "tier set archive --min-size 1K")));
         exits(0, "tier set archive s3://cold/once --keep");
         assertEquals(1024, tier().get("minSize").asLong());
         fs.mkdirs("/logs");
@@ -160,6 +160,16 @@ class TiersTest {
         drain(fs);
       }
     }
+  }
+
+  /** Returns a command's messages, without the notice that a slow call prints. */
+  private static String said(CommandResult result) {
+    return result
+        .err()
+        .lines()
+        .filter(each -> !each.contains("waiting, and will continue automatically"))
+        .filter(each -> !each.startsWith("  next: "))
+        .collect(Collectors.joining("\n"));
   }
 
   private void drain(OnceFs fs) throws IOException {

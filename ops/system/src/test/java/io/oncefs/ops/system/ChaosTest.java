@@ -21,15 +21,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a short {@code ops/chaos/run} with the classes of this build. */
 @Tag("full")
 class ChaosTest {
-  private static final String SECONDS = "60";
-  private static final long LIMIT_SECONDS = 240;
+  /**
+   * The time includes the start of the servers. A short run ends as soon as its faults are done.
+   */
+  private static final String SECONDS = "290";
+
+  private static final long LIMIT_SECONDS = 480;
 
   /** Holds the servers' logs, so it is kept if the test fails. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
 
   @Test
-  @Timeout(300)
+  @Timeout(540)
   void noFaultLosesDuplicatesOrChangesAnAcknowledgedAppend() throws Exception {
     for (String each : List.of("bash", "id", "ip", "nsenter", "mkfs.ext4", "mount")) {
       assumeTrue(Shell.find(each).isPresent(), each + " is not installed");

@@ -102,7 +102,10 @@ class TooManyConnectionsTest {
     assertFalse(log.contains("Too many open files"), log);
     assertEquals(1, log.lines().filter(line -> line.contains("refusing gRPC")).count(), log);
     String metrics =
-        new AdminClient(Credentials.PLAINTEXT).get(address.above(2).toString(), "/metrics").body();
+        new AdminClient(Credentials.PLAINTEXT)
+            .getAsync(address.above(2).toString(), "/metrics", Duration.ofSeconds(30))
+            .reply()
+            .body();
     assertEquals(
         2,
         metrics.lines().filter(line -> line.matches(".*connections_refused.*\\} [1-9].*")).count(),

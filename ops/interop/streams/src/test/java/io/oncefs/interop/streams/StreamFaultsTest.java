@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -103,8 +104,11 @@ class StreamFaultsTest {
     }
   }
 
-  /** Appends a producer's records in two epochs, and returns how many answers were duplicates. */
-  private static int produce(int id, String path, AtomicInteger stored)
+  /**
+   * Appends a producer's records in two epochs, and returns how many answers were duplicates. It
+   * keeps the last fifth back until the last fault is due.
+   */
+  private static int produce(int id, String path, AtomicInteger stored, CountDownLatch lastFault)
       throws InterruptedException {
     Random random = new Random(id);
     int duplicates = 0;
@@ -112,6 +116,9 @@ class StreamFaultsTest {
     for (int epoch = 0; epoch < 2; epoch++) {
       int end = RECORDS_EACH * (epoch + 1) / 2;
       for (int seq = 0; next < end; seq++) {
+        if (next >= RECORDS_EACH * 4 / 5) {
+          lastFault.await();
+        }
         int count = Math.min(end - next, 1 + random.nextInt(9));
         String body =
             IntStream.range(next, next + count)
@@ -166,10 +173,11 @@ class StreamFaultsTest {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       AtomicInteger stored = new AtomicInteger();
+      CountDownLatch lastFault = new CountDownLatch(1);
       Future<List<String>> followed = threads.submit(() -> follow(path));
       List<Future<Integer>> producers =
           IntStream.range(0, PRODUCERS)
-              .mapToObj(id -> threads.submit(() -> produce(id, path, stored)))
+              .mapToObj(id -> threads.submit(() -> produce(id, path, stored, lastFault)))
               .toList();
 
       awaitRecords(stored, 15_000, producers);
@@ -179,7 +187,9 @@ class StreamFaultsTest {
       String primary = fs.locations(path, fs.length(path) - 1, 1).get(0).servers().get(0);
       cluster.kill("chunkserver-" + primary.substring(primary.indexOf(':') + 1));
       awaitRecords(stored, 70_000, producers);
-      cluster.kill(cluster.leader());
+      String leader = cluster.leader();
+      lastFault.countDown();
+      cluster.kill(leader);
       assertTrue(stored.get() < PRODUCERS * RECORDS_EACH, "the last fault came too late");
 
       int duplicates = 0;

@@ -5,12 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.interop.cluster.LiveCluster;
+import org.apache.hadoop.fs.FileSystem;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Runs Spark 4 in this process. */
 class ParquetTest {
+  /** Hadoop caches the file system by its URI, which the next test uses for another cluster. */
+  @AfterAll
+  static void forgetCluster() throws Exception {
+    FileSystem.closeAll();
+  }
+
   @Test
   void sparkWritesAndReadsAPartitionedTable() throws Exception {
     String table = "oncefs://prod/parquet";

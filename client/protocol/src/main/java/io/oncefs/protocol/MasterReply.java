@@ -439,11 +439,13 @@ public sealed interface MasterReply {
     }
 
     /**
-     * Whether the master did not recognize the request. Every version says so in the same words,
-     * and version 0.1.0 has no code for it.
+     * Whether the master did not recognize the request, or the feature level that it names. Every
+     * version says so in the same words, and version 0.1.0 has no code for it.
      */
     public boolean isUnknownRequest() {
-      return code == Code.INVALID && message.contains("is missing or newer than this process");
+      return code == Code.INVALID
+          && (message.contains("is missing or newer than this process")
+              || message.matches("feature level \\d+ is unknown; .*"));
     }
 
     /** The reason for a failure. */

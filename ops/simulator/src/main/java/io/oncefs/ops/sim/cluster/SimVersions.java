@@ -69,10 +69,19 @@ public final class SimVersions {
       if (newest.includes(introducedWith(request))) {
         service.handle(caller, request, reply -> answer.accept(withLevel(reply, newest)));
       } else {
-        answer.accept(
-            new Failed(Failed.Code.INVALID, "the request is missing or newer than this process"));
+        answer.accept(new Failed(Failed.Code.INVALID, refusal(request, newest)));
       }
     };
+  }
+
+  /** Version 0.2.0 recognizes the request for a raise, and refuses only its number. */
+  private static String refusal(MasterRequest request, FeatureLevel newest) {
+    return request instanceof MasterRequest.RaiseFeatureLevel raise && !newest.isAutomatic()
+        ? "feature level "
+            + raise.level().number()
+            + " is unknown; this version supports 1 to "
+            + newest.number()
+        : "the request is missing or newer than this process";
   }
 
   private static FeatureLevel introducedWith(MasterRequest request) {

@@ -13,6 +13,7 @@ import io.oncefs.ops.chaos.testbed.Testbed;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.protocol.TierChange;
@@ -181,6 +182,9 @@ public final class ChaosRun {
               healing[0] = clock.nanos();
               measured.add(waits.restart(healing[0]));
               recordEvent(history, fault, "healing");
+              if (cluster.all().stream().noneMatch(ServerProcess::isAlive)) {
+                load.outage().begin(begin);
+              }
             },
             load::suspend,
             damaged);
@@ -196,6 +200,13 @@ public final class ChaosRun {
     }
     String stuck = recover(cluster, load, history, fault);
     measured.add(waits.restart(clock.nanos()));
+    int timeouts = load.outage().end();
+    if (timeouts > 0) {
+      String excused = "calls that reached their timeout while all servers restarted: " + timeouts;
+      steps.add(excused);
+      recordEvent(history, fault, excused);
+      progress.accept(excused);
+    }
     return new Episode(
         fault.name(),
         fault.description(),
@@ -253,6 +264,7 @@ public final class ChaosRun {
       }
       anomalies.addAll(audit.anomalies());
       progress.accept(audit.coded() + " chunks of " + CODED_FILE + " are erasure coded");
+      progress.accept("replicas that the masters removed during the check: " + audit.removed());
       return new ChaosResult(
           episodes,
           skipped,

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -45,6 +46,7 @@ final class ReplicaAudit implements AutoCloseable {
   private long incomplete;
   private long lost;
   private long coded;
+  private long removed;
 
   /**
    * @param leader the host:port of the leading master
@@ -80,6 +82,11 @@ final class ReplicaAudit implements AutoCloseable {
     return lost;
   }
 
+  /** Returns the number of replicas that the masters removed between their listing and reading. */
+  long removed() {
+    return removed;
+  }
+
   /** Whether every chunk of the file is fully replicated. */
   boolean isFullyReplicated(String path) throws IOException, InterruptedException {
     FileId file = answer(new MasterRequest.Stat(path), MasterReply.Status.class).status().file();
@@ -105,7 +112,7 @@ final class ReplicaAudit implements AutoCloseable {
           MasterReply.SealDecided.class);
     }
     for (ChunkInfo each : list(file)) {
-      compare(path, each);
+      compare(path, file, each);
     }
   }
 
@@ -130,7 +137,8 @@ final class ReplicaAudit implements AutoCloseable {
     return all;
   }
 
-  private void compare(String path, ChunkInfo chunk) throws InterruptedException {
+  private void compare(String path, FileId file, ChunkInfo chunk)
+      throws IOException, InterruptedException {
     if (!chunk.tier().isEmpty()) {
       coded++;
       return;
@@ -154,6 +162,15 @@ final class ReplicaAudit implements AutoCloseable {
         found.add(contents);
       }
     }
+    if (found.stream().anyMatch(ReplicaContents::absent)) {
+      ChunkInfo current = listAgain(file, chunk);
+      Set<String> listed = replicaAddresses(current);
+      removed += found.stream().filter(each -> each.wasRemoved(listed)).count();
+      found.removeIf(each -> each.wasRemoved(listed));
+      if (found.isEmpty() && !current.tier().isEmpty()) {
+        return;
+      }
+    }
     ReplicaContents.disagreement(length, found)
         .ifPresent(
             difference ->
@@ -166,16 +183,38 @@ final class ReplicaAudit implements AutoCloseable {
                         + difference));
   }
 
+  private ChunkInfo listAgain(FileId file, ChunkInfo chunk)
+      throws IOException, InterruptedException {
+    ChunkId id = chunk.description().chunk();
+    return list(file).stream()
+        .filter(each -> each.description().chunk().equals(id))
+        .findAny()
+        .orElseThrow(() -> new IOException(id + " is no longer a chunk of " + file));
+  }
+
+  /** A coded chunk needs no replica. */
+  private static Set<String> replicaAddresses(ChunkInfo chunk) {
+    return chunk.tier().isEmpty()
+        ? chunk.description().replicas().stream()
+            .map(ReplicaLocation::address)
+            .collect(Collectors.toSet())
+        : Set.of();
+  }
+
   private ReplicaContents read(ChunkId chunk, long length, ReplicaLocation replica)
       throws InterruptedException {
     CRC32C crc = new CRC32C();
     long done = 0;
     String unreadable = null;
+    boolean absent = false;
     while (done < length && unreadable == null) {
       int step = (int) Math.min(STEP_BYTES, length - done);
       ChunkReply reply = call(replica, new ChunkRequest.Read(chunk, done, step, length, 0));
       if (!(reply instanceof ChunkReply.ReadBytes answer) || answer.bytes().length() == 0) {
         unreadable = reply.toString();
+        absent =
+            reply instanceof ChunkReply.Refused refused
+                && refused.code() == ChunkReply.Refused.Code.NOT_HERE;
       } else if (answer.bytes().crc32c() != answer.crc32c()) {
         unreadable = "checksum mismatch at offset " + done;
       } else {
@@ -183,7 +222,7 @@ final class ReplicaAudit implements AutoCloseable {
         done += answer.bytes().length();
       }
     }
-    return new ReplicaContents(replica.address(), done, (int) crc.getValue(), unreadable);
+    return new ReplicaContents(replica.address(), done, (int) crc.getValue(), unreadable, absent);
   }
 
   private ChunkReply call(ReplicaLocation replica, ChunkRequest request)

@@ -2,6 +2,7 @@ package io.oncefs.ops.chaos;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param length the number of bytes that could be read
  * @param crc32c the checksum of those bytes
  * @param unreadable why reading stopped early, or null
+ * @param absent whether it stopped because the server has no such replica
  */
-record ReplicaContents(String address, long length, int crc32c, @Nullable String unreadable) {
+record ReplicaContents(
+    String address, long length, int crc32c, @Nullable String unreadable, boolean absent) {
+
+  /**
+   * Whether the masters have removed this replica, as they do when a chunk has too many.
+   *
+   * @param listed the addresses of the replicas that the masters list after this one was read
+   */
+  boolean wasRemoved(Set<String> listed) {
+    return absent && !listed.contains(address);
+  }
 
   /**
    * Describes how the replicas differ from each other or from the sealed length, or returns empty

@@ -91,6 +91,10 @@ public final class Load {
     return files;
   }
 
+  public TotalOutage outage() {
+    return context.outage();
+  }
+
   /** Starts all clients. */
   public void start() {
     for (Client each : clients) {

@@ -18,6 +18,7 @@ final class LoadContext {
   private final Clock clock;
   private final History history;
   private final LongestWaits waits;
+  private final TotalOutage outage = new TotalOutage();
   private volatile boolean stopping;
   private volatile boolean suspended;
 
@@ -73,7 +74,13 @@ final class LoadContext {
   }
 
   void error(String client, Throwable cause) {
-    history.error(now(), client, cause.getClass().getSimpleName() + ": " + cause.getMessage());
+    if (!outage.excuse(cause, now())) {
+      history.error(now(), client, cause.getClass().getSimpleName() + ": " + cause.getMessage());
+    }
+  }
+
+  TotalOutage outage() {
+    return outage;
   }
 
   void stop() {

@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param key the workload and its size, such as {@code append 1024 x16}; the same for every system
  * @param value the main result, in {@code unit}
  * @param latencyMicros the latency by percentile; empty if it was not measured
- * @param cpu the CPU seconds of all processes per million operations or per GiB
+ * @param cpu the CPU seconds of all processes per million operations or per GiB; their total unless
+ *     the measurement {@linkplain #countsWork counts work}
  * @param cpuSeconds the CPU seconds of each process
- * @param flushes the machine's disk flushes per operation or per MiB
+ * @param flushes the machine's disk flushes per operation or per MiB; their total unless the
+ *     measurement counts work
  * @param restCores the cores that unrelated processes used, which reveals a disturbed run
  * @param stolenCores the cores that the hypervisor withheld from this machine
  * @param notes further values that are specific to the benchmark
@@ -165,6 +167,11 @@ public record Figures(
   /** Compares this value with a baseline. A ratio above 1 means that this one is better. */
   public double ratioTo(double baseline) {
     return isLowerBetter() ? baseline / value : value / baseline;
+  }
+
+  /** Whether operations or bytes were counted. They are not for a ratio, a pause or an amount. */
+  public boolean countsWork() {
+    return unit.equals(PER_SECOND) || unit.equals(MEGABYTES) || !latencyMicros.isEmpty();
   }
 
   /** Whether any work completed. Without it, there are no costs per unit of work. */

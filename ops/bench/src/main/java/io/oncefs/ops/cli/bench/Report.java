@@ -113,8 +113,8 @@ final class Report {
           micros(each, "p50"),
           micros(each, "p99"),
           micros(each, "p999"),
-          rounded(each.cpu()),
-          rounded(each.flushes()),
+          perUnit(each, each.cpu()),
+          perUnit(each, each.flushes()),
           rounded(each.restCores()),
           rounded(each.stolenCores()));
     }
@@ -153,6 +153,11 @@ final class Report {
   private static @Nullable Object micros(Figures figures, String percentile) {
     Double value = figures.latencyMicros().get(percentile);
     return value == null ? null : (Object) Math.round(value);
+  }
+
+  /** Returns a cost per unit of work, or null if the measurement has only a total. */
+  private static @Nullable Object perUnit(Figures figures, double cost) {
+    return figures.countsWork() ? (Object) rounded(cost) : null;
   }
 
   private static double rounded(double value) {

@@ -6,6 +6,7 @@ import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest.FindRecords;
 import io.oncefs.protocol.FirstBatch;
+import io.oncefs.protocol.TransactionBatch;
 import io.oncefs.runtime.EventLoop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -65,10 +66,19 @@ final class RecordLookup implements Runnable {
 
   private @Nullable RecordPage begin() throws ReadFailed, StoreDamaged {
     ReplicaView view = readers.viewOf(request.chunk());
-    if (view != null && !view.diverged() && !view.isCopying()) {
+    if (view != null && (!view.diverged() || isForSeal()) && !view.isCopying()) {
       sealed = view.isSealed();
       page = new RecordPage(request, view.committed());
     }
     return page;
+  }
+
+  /**
+   * Whether restored masters look for transactions before they seal the chunk. A diverged replica
+   * must answer them. It has diverged from a seal that they do not know, and may be the only one
+   * that is left. Its committed batches are correct in any case.
+   */
+  private boolean isForSeal() {
+    return request.writer().equals(TransactionBatch.WRITER);
   }
 }

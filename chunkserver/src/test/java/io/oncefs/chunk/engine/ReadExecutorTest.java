@@ -31,6 +31,7 @@ import io.oncefs.protocol.ChunkRequest.Inspect;
 import io.oncefs.protocol.ChunkRequest.ListReplicas;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.ChunkRequest.Verify;
+import io.oncefs.protocol.TransactionBatch;
 import io.oncefs.runtime.sim.FailOnFault;
 import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;
@@ -123,6 +124,25 @@ class ReadExecutorTest {
     views.cacheSealed(currentView());
     drop();
     assertEquals(Refused.Code.NOT_HERE, assertInstanceOf(Refused.class, find()).code());
+  }
+
+  @Test
+  void aDivergedReplicaAnswersOnlyTheSearchForTransactions() {
+    ReplicaView view = currentView();
+    views.publish(
+        new ReplicaView(
+            chunk,
+            ReplicaState.FENCED,
+            view.description(),
+            view.prepared(),
+            view.committed(),
+            view.committedLength(),
+            /* diverged= */ true));
+    assertEquals(Refused.Code.NOT_HERE, assertInstanceOf(Refused.class, find()).code());
+    FindRecords rounds =
+        new FindRecords(chunk, TransactionBatch.WRITER, new WriterEpoch(0), 0, 99, 0, 1);
+    assertEquals(
+        new FoundRecords(List.of(), true, false, 3), awaitReply(to -> readers.find(rounds, to)));
   }
 
   @Test

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * drop       ABSENT, or FENCED at 0 where the chunk might still be opened
  * </pre>
  *
- * <p>* Only if L is 0. A replica that does not hold the position L has diverged, and serves
- * nothing. ** Only if the fence is all that is stored of the chunk.
+ * <p>* Only if L is 0. A replica that does not hold the position L has diverged, and serves no
+ * reader. ** Only if the fence is all that is stored of the chunk.
  *
  * <p>The state changes as soon as a change is staged, so that later requests are checked against
  * it. No reply reveals it before it is durable. One write unit is built while the previous one is

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.core.CoreFixture;
 import io.oncefs.chunk.core.CoreFixture.Call;
+import io.oncefs.chunk.core.effect.ChunkTimer;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.common.Digest;
@@ -301,6 +302,19 @@ class ReplicaTest {
     assertEquals(Code.DIVERGED, sealed.refused());
     assertTrue(fixture.core.view().diverged());
     assertEquals(Code.FENCED, fixture.ask(prepare(at, batch(at, 3, "abc"), 0)).refused());
+  }
+
+  @Test
+  void restoredMastersCanSealADivergedReplicaAtItsOwnEnd() {
+    Position at = openWithTwoBatches();
+    fixture.ask(
+        new Sealed(CHUNK, new Position(at.lsn() + 1, at.length() + 3, at.digest().with(4))));
+    fixture.durable();
+    Call sealed = fixture.ask(new Sealed(CHUNK, at));
+    fixture.durable();
+    sealed.answered(ChunkReply.Done.class);
+    fixture.timer(ChunkTimer.RETIRE);
+    assertTrue(fixture.core.isEvictable(), "readers then get its view from the store");
   }
 
   @Test

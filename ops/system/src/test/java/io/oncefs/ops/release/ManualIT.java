@@ -32,7 +32,8 @@ class ManualIT {
           "ops/docs/log-shipping.md",
           "ops/docs/copying.md",
           "ops/docs/managing-files.md",
-          "ops/docs/consumers.md");
+          "ops/docs/consumers.md",
+          "ops/docs/nio.md");
 
   @AutoClose private Installation installed;
   private int firstPort;

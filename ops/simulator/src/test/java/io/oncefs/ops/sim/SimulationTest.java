@@ -132,6 +132,13 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
+  void theNextHeartbeatOfAMirrorClearsTheTimeoutOfItsSecondProcess() {
+    SimulationPlan plan = new SimulationPlan(Workload.BANK_MIRROR, FaultMix.EVERYTHING, 80);
+    assertEquals(List.of(), new Simulation(779, plan).run().anomalies());
+  }
+
+  @Test
   void differentSeedsGiveDifferentRuns() {
     SimulationPlan plan = SimulationPlan.ofSeed(1, null, null, OPERATIONS);
     assertTrue(new Simulation(1, plan).run().trace() != new Simulation(2, plan).run().trace());

@@ -31,6 +31,10 @@ final class CheckedMirror {
 
   private static final long SECOND = 1_000_000_000L;
   private static final int WAIT_SECONDS_MAX = 200;
+  private static final long POLL_NANOS = SECOND / 10;
+
+  /** A process sends a heartbeat every second, by a clock that may run at half speed. */
+  private static final long HEARTBEAT_NANOS_MAX = 3 * SECOND;
 
   final MirrorOracle oracle;
   final SimClient operator;
@@ -189,19 +193,12 @@ final class CheckedMirror {
   }
 
   void requireActivity(Activity... allowed) {
-    ClusterSession session = operator.session();
-    // A follower would answer by its wall clock, which jumps.
-    run.await(
-        session
-            .change(id -> new MasterRequest.MakeDirectory(id, "/", true), MasterReply.Status.class)
-            .handle((done, refused) -> true),
-        "the leader");
-    MirrorStatus status =
-        run.await(
-                session.ask(new MasterRequest.ListMirrors(root), MasterReply.Mirrors.class),
-                "the status of the mirror")
-            .mirrors()
-            .get(0);
+    MirrorStatus status = status();
+    if (!List.of(allowed).contains(status.activity())
+        && status.problem().contains("within the request timeout")) {
+      // The last fault can make a request time out. That is reported until the next heartbeat.
+      status = statusAtNextHeartbeat(status);
+    }
     if (!List.of(allowed).contains(status.activity())) {
       run.anomaly(
           "the mirror is said to be "
@@ -211,6 +208,33 @@ final class CheckedMirror {
               + ": "
               + status);
     }
+  }
+
+  /** Returns the earlier status if no heartbeat arrives in time. */
+  private MirrorStatus statusAtNextHeartbeat(MirrorStatus earlier) {
+    for (long waited = 0; waited < HEARTBEAT_NANOS_MAX; waited += POLL_NANOS) {
+      run.stepFor(POLL_NANOS, "the next heartbeat of the mirror");
+      MirrorStatus status = status();
+      if (status.heartbeatMillis() != earlier.heartbeatMillis()) {
+        return status;
+      }
+    }
+    return earlier;
+  }
+
+  private MirrorStatus status() {
+    ClusterSession session = operator.session();
+    // A follower would answer by its wall clock, which jumps.
+    run.await(
+        session
+            .change(id -> new MasterRequest.MakeDirectory(id, "/", true), MasterReply.Status.class)
+            .handle((done, refused) -> true),
+        "the leader");
+    return run.await(
+            session.ask(new MasterRequest.ListMirrors(root), MasterReply.Mirrors.class),
+            "the status of the mirror")
+        .mirrors()
+        .get(0);
   }
 
   /** Completes the promotion after the last fault. */

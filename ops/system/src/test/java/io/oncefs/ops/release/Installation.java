@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,12 @@ final class Installation implements AutoCloseable {
 
   private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
+  private static final String CLASS_ARCHIVE = "classes.jsa";
+
+  private static Path sharedLibraries;
+
   private final Path root;
+  private String javaOptions = "-XX:TieredStopAtLevel=1";
 
   /** The exit code and the output of a process. */
   record Result(int exit, String out, String err) {
@@ -35,11 +41,58 @@ final class Installation implements AutoCloseable {
   }
 
   Installation() throws Exception {
-    root = Files.createTempDirectory("oncefs release");
+    this("oncefs release");
+    makeReadOnly();
+  }
+
+  private Installation(String name) throws Exception {
+    root = Files.createTempDirectory(name);
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.createDirectory(work());
     Files.setPosixFilePermissions(work(), PosixFilePermissions.fromString("rwxrwxrwx"));
     exec(List.of("tar", "-xzf", archive().toString(), "-C", root.toString())).ok();
+  }
+
+  /**
+   * Returns an installation whose processes start from a class data sharing archive, for tests that
+   * start many. Java 17 shares no classes from a path with a space, so {@code lib} is a link to
+   * another copy of the release.
+   */
+  static Installation withClassArchive() throws Exception {
+    Path shared = sharedLibraries();
+    Installation installed = new Installation("oncefs release");
+    Path own = installed.directory().resolve("lib");
+    installed.exec(List.of("rm", "-r", own.toString())).ok();
+    Files.createSymbolicLink(own, shared);
+    installed.makeReadOnly();
+    installed.javaOptions += " -Xshare:on -XX:SharedArchiveFile=" + shared.resolve(CLASS_ARCHIVE);
+    return installed;
+  }
+
+  /** Returns the release's libraries with their class archive, which last until the JVM exits. */
+  private static synchronized Path sharedLibraries() throws Exception {
+    if (sharedLibraries == null) {
+      Installation copy = new Installation("oncefs-libraries");
+      Runtime.getRuntime().addShutdownHook(new Thread(copy::close));
+      Path libraries = copy.directory().resolve("lib");
+      copy.exec(
+              List.of(
+                  JAVA.toString(),
+                  "-Xmx512m",
+                  "-Xshare:dump",
+                  "-XX:SharedClassListFile=" + libraries.resolve("classlist"),
+                  "-XX:SharedArchiveFile=" + libraries.resolve(CLASS_ARCHIVE),
+                  "-cp",
+                  libraries.resolve("oncefs-ops.jar").toString()))
+          .ok();
+      copy.exec(List.of("chmod", "a+r", libraries.resolve(CLASS_ARCHIVE).toString())).ok();
+      copy.makeReadOnly();
+      sharedLibraries = libraries;
+    }
+    return sharedLibraries;
+  }
+
+  private void makeReadOnly() throws Exception {
     exec(List.of("chmod", "-R", "a-w", directory().toString())).ok();
   }
 
@@ -73,7 +126,7 @@ final class Installation implements AutoCloseable {
   }
 
   /** Runs a line of shell as the user, with the scripts on the PATH. */
-  Result shell(String line) throws Exception {
+  Result shell(String line) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     if (ROOT) {
       command.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
@@ -93,7 +146,7 @@ final class Installation implements AutoCloseable {
     environment.put("PATH", directory().resolve("bin") + ":" + System.getenv("PATH"));
     environment.put("XDG_DATA_HOME", work().toString());
     environment.put("XDG_CONFIG_HOME", work().toString());
-    environment.put("ONCEFS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    environment.put("ONCEFS_JAVA_OPTS", javaOptions);
     if (Files.exists(cluster().resolve("oncefs.conf"))) {
       environment.put("ONCEFS_CONFIG", cluster().resolve("oncefs.conf").toString());
     }
@@ -109,13 +162,16 @@ final class Installation implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     try {
       if (Files.exists(cluster())) {
-        exec(List.of(directory().resolve("bin/stop").toString()));
+        // As root, the launcher could write to the directory, and would build a class archive.
+        shell("stop");
       }
       exec(List.of("chmod", "-R", "u+w", root.toString())).ok();
       new ProcessBuilder("rm", "-rf", root.toString()).start().waitFor();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

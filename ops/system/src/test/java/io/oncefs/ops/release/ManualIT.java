@@ -40,7 +40,7 @@ class ManualIT {
 
   @Test
   void theExamplesWorkAsShown() throws Exception {
-    installed = new Installation();
+    installed = Installation.withClassArchive();
     firstPort = new Ports().freeRange(19);
     for (String name : PAGES) {
       ManualPage page = new ManualPage(installed.directory().resolve(name));
@@ -70,6 +70,7 @@ class ManualIT {
     String withPorts =
         example
             .command()
+            .replaceFirst("^java ", "$0-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ")
             .replaceFirst("^bootstrap-quorum .*", "$0 --port 9640")
             .replaceFirst("^add-chunkserver .*", "$0 --port 9650");
     Installation.Result result =

@@ -69,7 +69,7 @@ class StoredDataIT {
 
   @BeforeEach
   void install() throws Exception {
-    installed = new Installation();
+    installed = Installation.withClassArchive();
   }
 
   @Test

@@ -43,7 +43,7 @@ class StoredFeaturesIT {
   /** The tier's object store is the cluster's own gateway, which accepts any keys. */
   @BeforeEach
   void unpack() throws Exception {
-    installed = new Installation();
+    installed = Installation.withClassArchive();
     installed.unpackFixture("85726de1");
     installed
         .shell(

@@ -763,7 +763,7 @@
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne ${errorprone.off} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.oncefs -XepOpt:NullAway:CustomContractAnnotations=io.oncefs.common.Contract</arg>
+                  <arg>-Xplugin:ErrorProne ${errorprone.off} -XepExcludedPaths:.*/target/(quick/)?generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.oncefs -XepOpt:NullAway:CustomContractAnnotations=io.oncefs.common.Contract</arg>
                 </compilerArgs>
               </configuration>
               <executions>

@@ -17,8 +17,9 @@
 
   <properties>
     <test.heap>2g</test.heap>
-    <!-- The simulator runs long enough to gain from the optimizing compiler. -->
-    <test.vm>-XX:+UseParallelGC</test.vm>
+    <!-- The simulator runs long enough to gain from the optimizing compiler. Less inlining lets that compiler finish
+         sooner, which matters more than peak speed in a run of a few minutes. -->
+    <test.vm>-XX:+UseParallelGC -Xms1g -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=9</test.vm>
   </properties>
 
   <dependencies>

@@ -1,5 +1,6 @@
 package io.oncefs.ops.mutants;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,10 +34,12 @@ class MutantsTest {
   void allMutantsApplyAndCompile() throws IOException, MutantBroken {
     List<Mutant> mutants = MutantFile.readAll(MUTANTS);
     assertTrue(mutants.size() >= 10, () -> "only " + mutants.size());
-    for (Mutant each : mutants) {
-      Path classes = scratch.resolve(each.name()).resolve("classes");
-      new MutantBuild(SOURCES, System.getProperty("java.class.path")).build(each, classes);
-    }
+    mutants.parallelStream().forEach(each -> assertDoesNotThrow(() -> build(each)));
+  }
+
+  private void build(Mutant mutant) throws IOException, MutantBroken {
+    Path classes = scratch.resolve(mutant.name()).resolve("classes");
+    new MutantBuild(SOURCES, System.getProperty("java.class.path")).build(mutant, classes);
   }
 
   @Tag("full")

@@ -470,9 +470,14 @@ class ChunkTransportTest {
       outcomes.add(loopback.ask(port, append(List.of(record))));
     }
 
-    Outcome<ChunkReply> last = await(outcomes.get(calls - 1));
+    // The queue holds a quarter of the calls, and the server and the connection hold fewer. Any
+    // call may find a place that sending has just freed, even the last one.
+    eventually()
+        .until(() -> outcomes.stream().filter(CompletableFuture::isDone).count() >= calls / 2);
 
-    assertEquals(Refused.Code.OVERLOADED, ((Refused) last.reply()).code());
+    for (var each : outcomes.stream().filter(CompletableFuture::isDone).toList()) {
+      assertEquals(Refused.Code.OVERLOADED, ((Refused) await(each).reply()).code());
+    }
     assertFalse(outcomes.get(0).isDone());
   }
 

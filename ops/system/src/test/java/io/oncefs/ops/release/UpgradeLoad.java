@@ -21,6 +21,11 @@ import java.util.concurrent.Executors;
  * earlier release. It exits with 1 at the first failed operation, wrong offset or wrong byte.
  */
 public final class UpgradeLoad {
+  private static final long SHORT_PAUSE_MILLIS = 40;
+
+  /** For the expensive calls. Every restart takes longer, so they still meet each outage. */
+  private static final long LONG_PAUSE_MILLIS = 300;
+
   private final OnceFs fs;
   private final Path control;
   private final String root;
@@ -72,7 +77,7 @@ public final class UpgradeLoad {
     long count = 0;
     try (Appender appender = builder.open();
         InputStream tail = fs.tail(path, 0)) {
-      while (running()) {
+      while (runningAfter(named ? SHORT_PAUSE_MILLIS : LONG_PAUSE_MILLIS)) {
         List<CompletableFuture<AppendResult>> round = new ArrayList<>();
         for (int i = 0; i < inFlight; i++) {
           round.add(appender.appendAsync(record(count + i, size)));
@@ -95,7 +100,7 @@ public final class UpgradeLoad {
 
   private String changeNamespace() throws Exception {
     int count = 0;
-    for (; running(); count++) {
+    for (; runningAfter(LONG_PAUSE_MILLIS); count++) {
       fs.mkdirs(root + "/names");
       fs.create(root + "/names/new");
       fs.rename(root + "/names/new", root + "/names/" + count);
@@ -105,8 +110,8 @@ public final class UpgradeLoad {
   }
 
   /** Also paces the load, so that the servers have processors left to restart with. */
-  private boolean running() throws InterruptedException {
-    Thread.sleep(20);
+  private boolean runningAfter(long pauseMillis) throws InterruptedException {
+    Thread.sleep(pauseMillis);
     return !Files.exists(control.resolve("stop"));
   }
 

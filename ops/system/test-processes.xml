@@ -5,6 +5,8 @@
 <project name="test-processes" default="arguments">
   <property name="home" location="${project.build.directory}/test-processes"/>
   <property name="archive" location="${home}/classes.jsa"/>
+  <!-- Without this directory, each process unpacks the native libraries from their jars. -->
+  <property name="natives" location="${basedir}/../target/dist/native"/>
 
   <target name="arguments" unless="maven.test.skip">
     <delete dir="${home}"/>
@@ -22,6 +24,6 @@
       <jvmarg value="-XX:ArchiveClassesAtExit=${archive}"/>
       <arg value="rehearse"/>
     </java>
-    <echo file="${home}/arguments">-cp "${jars}" "-XX:SharedArchiveFile=${archive}" -Xlog:cds=off -Xlog:cds+dynamic=off</echo>
+    <echo file="${home}/arguments">-cp "${jars}" "-XX:SharedArchiveFile=${archive}" "-Djava.library.path=${natives}" -Xlog:cds=off -Xlog:cds+dynamic=off</echo>
   </target>
 </project>

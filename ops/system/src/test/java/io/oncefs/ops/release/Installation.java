@@ -3,6 +3,7 @@ package io.oncefs.ops.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.ops.cli.CommandResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -42,6 +43,7 @@ final class Installation implements AutoCloseable {
 
   Installation() throws Exception {
     this("oncefs release");
+    unpack();
     makeReadOnly();
   }
 
@@ -50,6 +52,9 @@ final class Installation implements AutoCloseable {
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.createDirectory(work());
     Files.setPosixFilePermissions(work(), PosixFilePermissions.fromString("rwxrwxrwx"));
+  }
+
+  private void unpack() throws Exception {
     exec(List.of("tar", "-xzf", archive().toString(), "-C", root.toString())).ok();
   }
 
@@ -61,9 +66,15 @@ final class Installation implements AutoCloseable {
   static Installation withClassArchive() throws Exception {
     Path shared = sharedLibraries();
     Installation installed = new Installation("oncefs release");
-    Path own = installed.directory().resolve("lib");
-    installed.exec(List.of("rm", "-r", own.toString())).ok();
-    Files.createSymbolicLink(own, shared);
+    Path top = Files.createDirectory(installed.directory());
+    Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwxr-xr-x"));
+    try (DirectoryStream<Path> others =
+        Files.newDirectoryStream(shared.getParent(), each -> !each.equals(shared))) {
+      for (Path each : others) {
+        installed.exec(List.of("cp", "-Rp", each.toString(), top.toString())).ok();
+      }
+    }
+    Files.createSymbolicLink(top.resolve("lib"), shared);
     installed.makeReadOnly();
     installed.javaOptions += " -Xshare:on -XX:SharedArchiveFile=" + shared.resolve(CLASS_ARCHIVE);
     return installed;
@@ -74,6 +85,7 @@ final class Installation implements AutoCloseable {
     if (sharedLibraries == null) {
       Installation copy = new Installation("oncefs-libraries");
       Runtime.getRuntime().addShutdownHook(new Thread(copy::close));
+      copy.unpack();
       Path libraries = copy.directory().resolve("lib");
       copy.exec(
               List.of(
@@ -133,6 +145,17 @@ final class Installation implements AutoCloseable {
     }
     command.addAll(List.of("bash", "-o", "pipefail", "-ec", line));
     return exec(command);
+  }
+
+  /**
+   * Runs a command on the cluster in the test's process, which saves the start of a JVM. It is for
+   * commands that neither start servers nor write local files.
+   */
+  Result inProcess(String arguments) {
+    List<String> line = new ArrayList<>(List.of(arguments.split(" ", -1)));
+    line.add("--config=" + cluster().resolve("oncefs.conf"));
+    CommandResult result = CommandResult.run(line.toArray(String[]::new));
+    return new Result(result.exit(), result.out(), result.err());
   }
 
   /** Runs a program as the user of the tests. */

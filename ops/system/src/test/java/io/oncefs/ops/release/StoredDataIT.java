@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.FileCondition;
@@ -55,6 +53,7 @@ import org.junit.jupiter.api.Test;
  * wrote each fixture, and describes its contents.
  */
 @Tag("long")
+@Tag("fixed")
 class StoredDataIT {
   private static final String FORMAT_1 = "09ea0a7b";
   private static final String FORMAT_3 = "56713a07";
@@ -78,8 +77,10 @@ class StoredDataIT {
 
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
 
-    assertContents();
-    assertEquals(lines(1, 10), installed.shell("oncefs cat /after-backup").ok());
+    try (OnceFs fs = OnceFs.connect(MASTERS)) {
+      assertContents(fs);
+      assertEquals(lines(1, 10), text(fs, "/after-backup"));
+    }
   }
 
   @Test
@@ -98,8 +99,10 @@ class StoredDataIT {
 
     assertTrue(printed.contains("the restored state has feature level 1, at which"), printed);
     assertTrue(printed.contains("oncefs feature-level raise --config "), printed);
-    assertContents();
-    assertEquals(3, installed.shell("oncefs stat /after-backup").exit());
+    try (OnceFs fs = OnceFs.connect(MASTERS)) {
+      assertContents(fs);
+      assertEquals(3, installed.inProcess("stat /after-backup").exit());
+    }
   }
 
   @Test
@@ -128,7 +131,7 @@ class StoredDataIT {
       }
       assertEquals(lines(1, EVENTS + 1), text(fs, "/restored"));
     }
-    installed.shell("oncefs fsck /").ok();
+    installed.inProcess("fsck /").ok();
   }
 
   private static void editEvents(OnceFs fs) throws IOException {
@@ -209,7 +212,7 @@ class StoredDataIT {
       }
       assertEquals(lines(1, 1_000), text(fs, "/clone"));
     }
-    installed.shell("oncefs fsck /").ok();
+    installed.inProcess("fsck /").ok();
   }
 
   /** Starts the cluster with a new CA, because the fixture contains no keys. */
@@ -242,7 +245,7 @@ class StoredDataIT {
           () -> assertFollowerResumes(fs),
           () -> assertSinkDirectory(fs),
           () -> assertObjects(fs),
-          this::assertContents);
+          () -> assertContents(fs));
     }
   }
 
@@ -395,29 +398,29 @@ class StoredDataIT {
     return lines(number, number).getBytes(UTF_8);
   }
 
-  private void assertContents() throws Exception {
-    assertEquals(lines(1, 2_000), installed.shell("oncefs cat /data/numbers").ok());
-    assertEquals(lines(1, 20_000), installed.shell("oncefs cat /data/large").ok());
-    assertEquals(lines(1, EVENTS), installed.shell("oncefs cat /logs/events").ok());
+  private void assertContents(OnceFs fs) throws IOException {
+    assertEquals(lines(1, 2_000), text(fs, "/data/numbers"));
+    assertEquals(lines(1, 20_000), text(fs, "/data/large"));
+    assertEquals(lines(1, EVENTS), text(fs, "/logs/events"));
 
     // Repeat one append from the first chunk, which is sealed, and one that only the journals held.
     for (int event : List.of(7, EVENTS)) {
-      JsonNode again = append(event);
-      assertTrue(again.get("duplicate").asBoolean(), again.toString());
-      assertEquals(lines(1, event - 1).length(), again.get("offset").asLong());
+      AppendResult again = append(fs, event);
+      assertTrue(again.duplicate(), again.toString());
+      assertEquals(lines(1, event - 1).length(), again.offset());
     }
-    assertEquals(lines(1, EVENTS).length(), append(EVENTS + 1).get("offset").asLong());
+    assertEquals(lines(1, EVENTS).length(), append(fs, EVENTS + 1).offset());
 
-    String all =
-        installed.shell("oncefs undelete /deleted >&2; oncefs cat /deleted /logs/events").ok();
-    assertEquals(lines(1, 100) + lines(1, EVENTS + 1), all);
-    installed.shell("oncefs fsck /").ok();
+    fs.undelete("/deleted");
+    assertEquals(lines(1, 100), text(fs, "/deleted"));
+    assertEquals(lines(1, EVENTS + 1), text(fs, "/logs/events"));
+    installed.inProcess("fsck /").ok();
   }
 
-  private JsonNode append(int event) throws Exception {
-    String line =
-        "echo %0100d | oncefs append /logs/events -l --writer ingest --sequence %d -o json";
-    return new ObjectMapper().readTree(installed.shell(line.formatted(event, event)).ok());
+  private static AppendResult append(OnceFs fs, int event) throws IOException {
+    try (Appender writer = fs.appender("/logs/events").writer("ingest").open()) {
+      return writer.append(event, line(event));
+    }
   }
 
   static String lines(int first, int last) {

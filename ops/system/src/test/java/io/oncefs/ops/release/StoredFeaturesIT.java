@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * stream. {@code ops/compat/write-fixture} describes its contents.
  */
 @Tag("long")
+@Tag("fixed")
 class StoredFeaturesIT {
   private static final String MASTERS = "127.0.0.1:24640,127.0.0.1:24643,127.0.0.1:24646";
   private static final String S3 = "http://127.0.0.1:24662/";
@@ -65,7 +66,7 @@ class StoredFeaturesIT {
       assertStream();
       assertFeed(fs);
 
-      installed.shell("oncefs feature-level raise").ok();
+      installed.inProcess("feature-level raise").ok();
       assertAll(
           () -> assertEquals(lines(1, 2_100), text(fs, "/logs/events")),
           () -> assertEquals(lines(1, 20_000), text(fs, "/data/large")),
@@ -77,7 +78,7 @@ class StoredFeaturesIT {
           this::assertStream,
           () -> assertMirrorContinues(fs));
     }
-    installed.shell("oncefs fsck /").ok();
+    installed.inProcess("fsck /").ok();
   }
 
   /** The backup is from before the chunks were coded, and has the tail of the file open. */
@@ -94,15 +95,15 @@ class StoredFeaturesIT {
     try (OnceFs fs = OnceFs.connect(MASTERS)) {
       await()
           .atMost(PATIENCE)
-          .until(() -> installed.shell("oncefs cluster health").out().contains("TIER_UNDEFINED"));
+          .until(() -> installed.inProcess("cluster health").out().contains("TIER_UNDEFINED"));
       await()
           .atMost(PATIENCE)
           .ignoreExceptions()
           .until(() -> text(fs, "/coded").equals(lines(1, 2_000)));
 
       // The backup does not know the files that held the objects, so the tier's file is lost.
-      assertEquals(2, installed.shell("oncefs metadata confirm").exit());
-      assertEquals(5, installed.shell("oncefs metadata confirm --yes").exit());
+      assertEquals(2, installed.inProcess("metadata confirm").exit());
+      assertEquals(5, installed.inProcess("metadata confirm --yes").exit());
       installed
           .shell("oncefs feature-level raise; oncefs metadata confirm --yes --discard-lost")
           .ok();

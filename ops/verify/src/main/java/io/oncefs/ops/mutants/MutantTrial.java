@@ -99,6 +99,9 @@ public final class MutantTrial {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx2g", "-XX:+UseParallelGC", "-cp", classPath));
+    // Most mutants die within a minute. With less inlining, the JIT compiler finishes sooner.
+    command.addAll(
+        List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=9"));
     command.add("io.oncefs.ops.cli.Main");
     command.addAll(arguments);
     Process killer =

@@ -89,7 +89,7 @@ public final class LiveCluster implements AutoCloseable {
    * Returns the first of some consecutive free ports below the ephemeral range. A file lock keeps
    * the build's other JVMs from choosing them until this one exits.
    */
-  private static synchronized int reservePorts() throws IOException {
+  public static synchronized int reservePorts() throws IOException {
     Path file =
         Files.createDirectories(Checkout.root().resolve("ops/target")).resolve("ports.lock");
     FileChannel locks = FileChannel.open(file, CREATE, WRITE);

@@ -64,7 +64,11 @@ class EncryptedImagesTest {
   private OnceFs fs;
 
   private static void until(Callable<Boolean> condition) {
-    await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofSeconds(1)).until(condition);
+    await()
+        .atMost(Duration.ofMinutes(3))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(2))
+        .until(condition);
   }
 
   /** Returns lines in the combined log format of web servers. */

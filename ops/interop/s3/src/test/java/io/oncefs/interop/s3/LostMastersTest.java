@@ -42,8 +42,13 @@ class LostMastersTest {
   private SeaweedFs store;
   private List<String> masters;
 
+  /** Many conditions start a command, which takes a second or two of CPU time. */
   private static void until(Callable<Boolean> condition) {
-    await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(500)).until(condition);
+    await()
+        .atMost(Duration.ofMinutes(3))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(2))
+        .until(condition);
   }
 
   /** Returns what a command prints, and checks its exit code unless that is negative. */

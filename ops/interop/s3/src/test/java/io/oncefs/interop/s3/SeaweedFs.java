@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.oncefs.interop.cluster.Checkout;
+import io.oncefs.interop.cluster.LiveCluster;
 import io.oncefs.interop.cluster.Processes;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -16,9 +17,9 @@ import java.util.regex.Pattern;
 /** A SeaweedFS server on loopback with one bucket. */
 final class SeaweedFs implements AutoCloseable {
   static final String BUCKET = "cold";
-  private static final String PORT = "14820";
   private static final Pattern KEY = Pattern.compile("<Key>([^<]+)</Key>");
 
+  private final String port = String.valueOf(LiveCluster.reservePorts());
   private final Path directory;
   private Process server;
 
@@ -40,14 +41,14 @@ final class SeaweedFs implements AutoCloseable {
 
   void start(String... flags) throws IOException {
     server =
-        script(List.of("run", directory.resolve("seaweedfs").toString(), PORT), flags)
+        script(List.of("run", directory.resolve("seaweedfs").toString(), port), flags)
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("seaweedfs.log").toFile())
             .start();
   }
 
   String endpoint() {
-    return "http://127.0.0.1:" + PORT;
+    return "http://127.0.0.1:" + port;
   }
 
   String credentials(String tier) throws IOException, InterruptedException {
@@ -59,10 +60,9 @@ final class SeaweedFs implements AutoCloseable {
     return curl(key.isEmpty() ? "" : "/" + key, options);
   }
 
-  private static String curl(String path, String... options)
-      throws IOException, InterruptedException {
+  private String curl(String path, String... options) throws IOException, InterruptedException {
     return Processes.run(
-        script(List.of("curl", PORT, "/" + BUCKET + path), options), Duration.ofMinutes(1));
+        script(List.of("curl", port, "/" + BUCKET + path), options), Duration.ofMinutes(1));
   }
 
   List<String> keys() throws IOException, InterruptedException {

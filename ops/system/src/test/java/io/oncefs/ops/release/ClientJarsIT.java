@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.ops.cluster.Ports;
 import java.io.File;
 import java.lang.module.ModuleFinder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +56,24 @@ class ClientJarsIT {
               .filter(
                   name -> !name.equals("META-INF/services/" + FileSystemProvider.class.getName()))
               .toList());
+    }
+  }
+
+  /** A connector's own classes are not relocated, so they would not find these libraries. */
+  @Test
+  void noConnectorUsesTheRelocatedLibraries() throws Exception {
+    for (String connector : List.of("hadoop", "flink", "kafka")) {
+      try (Stream<Path> files = Files.walk(Path.of("../../client", connector, "target/classes"))) {
+        for (Path each : files.filter(Files::isRegularFile).toList()) {
+          String bytes = Files.readString(each, StandardCharsets.ISO_8859_1);
+          assertEquals(
+              List.of(),
+              Stream.of("io/grpc/", "io/perfmark/", "com/google/", "com/typesafe/")
+                  .filter(bytes::contains)
+                  .toList(),
+              each.toString());
+        }
+      }
     }
   }
 

@@ -97,7 +97,7 @@
 
     <license.report>${maven.multiModuleProjectDirectory}/ops/system/src/test/java/io/oncefs/ops/release/LicenseReport.java</license.report>
 
-    <!-- JUnit tags that do not run. The profiles "long" and "full" change it. -->
+    <!-- JUnit tags that do not run. The profiles "fixed", "long" and "full" change it. -->
     <excludedGroups>long,full</excludedGroups>
 
     <!-- Heap of a test process; a module that starts whole clusters raises it. -->
@@ -412,6 +412,10 @@
           <configuration>
             <argLine>-Xmx${test.heap} ${test.vm} -Dfile.encoding=UTF-8 -Djava.io.tmpdir=${project.build.directory} -Doncefs.test.process=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <!-- Tells CpuReport which test process has started a server. -->
+              <TEST_FORK>${project.basedir}:${surefire.forkNumber}</TEST_FORK>
+            </environmentVariables>
             <!-- Keeps the tests from using the developer's own cluster. -->
             <excludedEnvironmentVariables>
               <excludedEnvironmentVariable>ONCEFS_CONFIG</excludedEnvironmentVariable>
@@ -630,6 +634,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Adds the long tests that .ci/run never defers. -->
+      <id>fixed</id>
+      <properties>
+        <excludedGroups>full,long&amp;!fixed</excludedGroups>
+      </properties>
+    </profile>
     <profile>
       <!-- Adds the tests that take minutes. -->
       <id>long</id>

@@ -2,7 +2,7 @@
 # Shared by run and full: the stages, their times, and the programs that the tests need.
 
 # The commits of the releases, the oldest first.
-releases=(09ea0a7b 56713a07 85726de1)
+releases=(09ea0a7b 56713a07 85726de1 33dcb75e)
 
 status=0
 times=()
@@ -10,6 +10,7 @@ times=()
 # Runs the function with a stage's name, and records its time and result. The stage NAME-PART runs NAME with the argument PART.
 stage() {
   local start=$SECONDS result=passed call
+  local -x CI_STAGE=$1
   IFS=- read -ra call <<<"$1"
   echo "== $1"
   "${call[@]}" || { result=FAILED status=1; }
@@ -47,6 +48,12 @@ install_tools() {
     rclone python-duckdb duckdb-extension-httpfs pyarrow deltalake || return 1
   install_javascript "${tools%/*}/s3-javascript" ops/interop/s3/src/test/javascript &&
     install_javascript "${tools%/*}/streams-javascript" ops/interop/streams/src/test/javascript
+}
+
+# Installs a package from conda-forge into a directory of its own, unless that already has the named program.
+install_server() {
+  local package=$1 program=$2 prefix=${XDG_CACHE_HOME:-$HOME/.cache}/oncefs/$1
+  [ -x "$prefix/bin/$program" ] || micromamba create -q -y -p "$prefix" -c conda-forge "$package"
 }
 
 # Installs Node.js from conda-forge, because Debian's is too old, and the locked packages of a directory from npm.

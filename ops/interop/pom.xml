@@ -54,4 +54,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- .ci/run has the other tests of these modules in its rotation. -->
+      <id>fixed</id>
+      <properties>
+        <groups>fixed</groups>
+      </properties>
+    </profile>
+  </profiles>
 </project>

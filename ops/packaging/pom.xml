@@ -81,7 +81,8 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
+          <!-- Only a module with a jar can be installed. -->
+          <skipIfEmpty>${maven.install.skip}</skipIfEmpty>
         </configuration>
       </plugin>
       <plugin>

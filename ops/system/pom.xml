@@ -17,6 +17,8 @@
 
   <properties>
     <test.heap>2g</test.heap>
+    <!-- Most of these tests wait for servers. -->
+    <forkCount>3</forkCount>
     <test.processes>@${project.build.directory}/test-processes/arguments</test.processes>
     <test.processes.skip>${skipTests}</test.processes.skip>
     <!-- The version that S3Proxy was built with. -->
@@ -90,14 +92,13 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
+          <!-- Only a module with a jar can be installed. -->
+          <skipIfEmpty>${maven.install.skip}</skipIfEmpty>
         </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most of these tests wait for servers. -->
-          <forkCount>3</forkCount>
           <environmentVariables>
             <!-- The processes that tests start are too short-lived to gain from the optimizing compiler. -->
             <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1 ${test.processes}</ONCEFS_JAVA_OPTS>
@@ -188,6 +189,10 @@
           <forkCount>2</forkCount>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <trimStackTrace>false</trimStackTrace>
+          <environmentVariables>
+            <!-- Tells CpuReport which test process has started a server. -->
+            <TEST_FORK>${project.basedir}:${surefire.forkNumber}</TEST_FORK>
+          </environmentVariables>
           <systemPropertyVariables>
             <oncefs.test.version>${project.version}</oncefs.test.version>
           </systemPropertyVariables>

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class CheckTiersTest {
   private static final Pattern TEST_PLUGIN =
       Pattern.compile("(?s)maven-(surefire|failsafe)-plugin.*?</plugin>");
   private static final String LONG = "@Tag(\"long\")";
+  private static final String FIXED = "@Tag(\"fixed\")";
 
   private static String read(String path) throws IOException {
     return Files.readString(ROOT.resolve(path));
@@ -61,15 +63,15 @@ class CheckTiersTest {
   @Test
   void everyBuildRunsTheFirstSeedsAndContinuousIntegrationTheOthers() throws IOException {
     String source = source("ops/simulator", "SimulationTest");
-    assertEquals(List.of(), exclusions(source.substring(0, source.indexOf("void theFirstSeeds"))));
-    assertEquals(List.of(LONG), exclusions(source).stream().distinct().toList());
+    assertEquals(
+        List.of(FIXED), exclusions(source.substring(0, source.indexOf("void theFirstSeeds"))));
+    assertEquals(List.of(FIXED, LONG), exclusions(source).stream().distinct().toList());
+    assertTrue(source.contains(FIXED + "\nclass SimulationTest"));
     assertTrue(source.contains("@FieldSource(\"SEEDS\")\n  " + LONG + "\n  void moreSeedsPass("));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "ops/system, StoredDataIT",
-    "ops/system, StoredFeaturesIT",
     "ops/system, ManualIT",
     "ops/system, ReplaceMasterTest",
     "ratis-master, RatisFailureTest",
@@ -83,16 +85,63 @@ class CheckTiersTest {
         exclusions(source(module, test)).stream().filter(each -> !each.equals(LONG)).toList());
   }
 
+  /** Returns the sources of the tests that open the data of a release. */
+  private static List<String> storedDataTests() throws IOException {
+    List<String> sources = new ArrayList<>();
+    for (String module : List.of("ops/system", "ops/interop/spark", "ops/interop/flink")) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test"))) {
+        List<Path> found =
+            files
+                .filter(each -> each.getFileName().toString().matches("Stored\\w*(IT|Test)\\.java"))
+                .toList();
+        assertFalse(found.isEmpty(), module);
+        for (Path each : found) {
+          sources.add(Files.readString(each));
+        }
+      }
+    }
+    return sources;
+  }
+
+  @Test
+  void theDataOfTheReleasesIsNeverDeferred() throws IOException {
+    for (String each : storedDataTests()) {
+      assertEquals(List.of(LONG, FIXED), exclusions(each));
+    }
+  }
+
+  /** RotationTest checks that the script runs what it lists. */
   @Test
   void continuousIntegrationHasItsStages() throws IOException {
-    String script = read(".ci/run");
+    String script = read(".ci/checks.sh");
     for (String each :
         List.of(
-            "mvn -B clean verify -Plint,long,interop,peers -Doncefs.test.tools=true;",
-            "upgrade-check \"${releases[-1]}\"",
-            "for each in 0 1 2 3 4; do chosen+=",
-            "if stage maven; then\n  stage upgrade || true\n  stage mutants || true\n")) {
+            "mvn -B \"$@\" -Doncefs.test.tools=true ",
+            "run_maven clean verify install:install -Plint,fixed,interop,peers ",
+            "upgrade-check \"${releases[-1]}\"")) {
       assertTrue(script.contains(each), each);
+    }
+    List<String> checks =
+        new ArrayList<>(
+            List.of(
+                "modules",
+                "system-clients",
+                "system-security",
+                "system-others",
+                "release",
+                "upgrade",
+                "lost_masters",
+                "encryption",
+                "switchover",
+                "spark_source"));
+    IntStream.range(0, 5).forEach(each -> checks.add("mutant-" + each));
+    for (Path each : modules(ROOT.resolve("ops/interop"))) {
+      if (Files.isDirectory(each.resolve("src/test"))) {
+        checks.add("interop-" + each.getFileName());
+      }
+    }
+    for (String each : checks) {
+      assertTrue(script.contains(" " + each + ":"), "the rotation lacks " + each);
     }
   }
 
@@ -139,8 +188,10 @@ class CheckTiersTest {
       all.append(Files.readString(each.resolve("pom.xml")));
     }
     String poms = all.toString();
-    assertEquals(List.of("long,full", "full", ""), values(poms, "excludedGroups"));
-    for (String each : List.of("groups", "test", "skipTests", "maven.test.skip")) {
+    assertEquals(
+        List.of("long,full", "full,long&amp;!fixed", "full", ""), values(poms, "excludedGroups"));
+    assertEquals(List.of("fixed"), values(poms, "groups"));
+    for (String each : List.of("test", "skipTests", "maven.test.skip")) {
       assertEquals(List.of(), values(poms, each), each);
     }
     assertEquals(List.of("${release.skip}"), values(poms, "skipITs"));
@@ -162,14 +213,14 @@ class CheckTiersTest {
                 + " \"${workloads[@]/#/seeds-}\")",
             "do stages+=(\"mutants-$each\"); done",
             "mvn -B verify -Pfull -Dgroups=full -Doncefs.test.tools=true;",
-            "--seeds 1000 ")) {
+            "--fresh-seed --seeds 1000 ")) {
       assertTrue(script.contains(each), each);
     }
   }
 
   @Test
   void everyReleaseHasStoredDataAndAnUpgrade() throws IOException {
-    String tests = source("ops/system", "StoredDataIT") + source("ops/system", "StoredFeaturesIT");
+    String tests = String.join("", storedDataTests());
     String scripts = read(".ci/common.sh");
     try (Stream<Path> fixtures = Files.list(ROOT.resolve("ops/compat/fixtures"))) {
       for (Path each : fixtures.toList()) {

@@ -1,0 +1,79 @@
+# shellcheck shell=bash disable=SC2154 # common.sh sets the releases.
+# The checks of .ci/run: those of its fixed part, and those of its rotation.
+
+tools() { install_tools shellcheck && install_server seaweedfs weed && install_server vault vault; }
+
+# Builds the release that the upgrade starts from. Its first command creates its class archive in the background.
+old_release() (
+  # shellcheck source=ops/compat/release.sh
+  . ops/compat/release.sh
+  use_release "${releases[-1]}"
+  "$old/bin/oncefs" version
+)
+
+lint() {
+  shellcheck -ax .ci/run .ci/full ops/compat/release.sh ops/compat/upgrade-check ops/compat/write-fixture \
+    ops/bench/compare ops/bench/mirror \
+    ops/interop/seaweedfs ops/deploy/lint ops/deploy/check-containers ops/deploy/container/entrypoint \
+    ops/deploy/container/check-native ops/deploy/helm/restart ops/deploy/helm/restart-test \
+    ops/deploy/helm/check ops/bench/fair-shares &&
+    actionlint .github/workflows/*.yml &&
+    ops/deploy/lint
+}
+
+# Two stages may test one module, also at the same time, so each has its own reports and temporary files.
+run_maven() { mvn -B "$@" -Doncefs.test.tools=true "-Dsurefire.reportNameSuffix=$CI_STAGE" "-DtempDir=surefire-$CI_STAGE"; }
+
+# The README's test command, with the linters and the tests tagged "fixed". It also installs every module in the local
+# repository, so that the rotation need not build anything.
+maven() {
+  # The linters run long enough to gain from the optimizing compiler, which finishes sooner with less inlining.
+  local compiler="-XX:TieredStopAtLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=9"
+  MAVEN_OPTS="-Xms2g -XX:+UseTransparentHugePages $compiler ${MAVEN_OPTS:-}" \
+    run_maven clean verify install:install -Plint,fixed,interop,peers -Dmaven.install.skip=false
+}
+
+# The seconds that the stage maven and each check of the rotation took on one machine. Only their ratios matter.
+maven_seconds=1500
+rotation=(
+  system-clients:400 interop-kafka:400 mutant-0:100 lost_masters:400 modules:400 interop-hadoop:300 mutant-1:100
+  upgrade:400 system-security:400 interop-flink:300 mutant-2:100 encryption:400 release:400 interop-s3:200
+  interop-spark3:100 mutant-3:100 switchover:300 system-others:400 interop-streams:200 interop-spark:100 mutant-4:100
+  spark_source:200
+)
+
+long_tests() { run_maven "$@" -Dgroups=long -DexcludedGroups=full,fixed; }
+
+modules() { long_tests surefire:test -Ppeers -pl '!ops/system'; }
+
+# The last part has every test that the others lack.
+system() {
+  local clients='**/ops/api/**/*Test,**/ops/cli/**/*Test' security='**/ops/security/**/*Test,**/ops/gateway/**/*Test'
+  local named=$clients,$security
+  local -A parts=([clients]=$clients [security]=$security [others]="*Test,!${named//,/,!}")
+  long_tests surefire:test -pl ops/system -DforkCount=2 "-Dtest=${parts[$1]}"
+}
+
+release() { long_tests failsafe:integration-test failsafe:verify -pl ops/system; }
+
+interop() { run_maven surefire:test -Pinterop -pl "ops/interop/$1" -DexcludedGroups=full,fixed; }
+
+# Runs one test of a module in ops/interop, although it is tagged "full".
+full_test() { run_maven surefire:test -Pinterop,full -pl "ops/interop/$1" "-Dtest=$2" -DfailIfNoTests; }
+
+lost_masters() { full_test s3 LostMastersTest; }
+encryption() { full_test s3 EncryptedImagesTest; }
+switchover() { full_test kafka MirrorFailoverTest#everyRecordIsStoredOnceThroughSwitchoversAFailoverAndAReversal; }
+spark_source() { full_test spark DriverKillTest; }
+
+upgrade() { ops/compat/upgrade-check "${releases[-1]}" ops/target/dist; }
+
+# Tries one of the five mutants that the commit chooses.
+mutant() {
+  local all
+  mapfile -t all < <(mutant_names)
+  ops/target/dist/bin/oncefs mutants --budget 900 "${all[($(commit_number) + $1 * ${#all[@]} / 5) % ${#all[@]}]}"
+}
+
+# Every choice follows from this number, so a failure can be repeated.
+commit_number() { echo $((16#$(git rev-parse HEAD | cut -c 1-7))); }

@@ -9,6 +9,8 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.typesafe.config.ConfigFactory;
+import io.oncefs.compat.JavaApi;
+import io.oncefs.compat.Listing;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.wire.proto.ChunkCall;

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.chunk.DropwizardMeter;
 import io.oncefs.client.metrics.MeteredClient;
 import io.oncefs.common.config.TlsSettings;
+import io.oncefs.compat.Listing;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;

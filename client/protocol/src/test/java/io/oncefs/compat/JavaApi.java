@@ -1,4 +1,4 @@
-package io.oncefs.ops.compat;
+package io.oncefs.compat;
 
 import static java.util.stream.Collectors.joining;
 
@@ -23,15 +23,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Lists the public types of some packages, and every OnceFS type that their signatures expose. */
-final class JavaApi {
+public final class JavaApi {
   /** Marks a method that every implementation outside OnceFS must have. */
-  static final String REQUIRED = " requires ";
+  public static final String REQUIRED = " requires ";
 
   private static final Pattern OWN_TYPE = Pattern.compile("io\\.oncefs\\.[\\w.$]*[\\w$]");
 
   private JavaApi() {}
 
-  static List<String> of(String... packages) throws IOException, ClassNotFoundException {
+  public static List<String> of(String... packages) throws IOException, ClassNotFoundException {
     ClassPath classPath = ClassPath.from(JavaApi.class.getClassLoader());
     Deque<Class<?>> pending = new ArrayDeque<>();
     for (String each : packages) {

@@ -1,4 +1,4 @@
-package io.oncefs.ops.compat;
+package io.oncefs.compat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,19 +15,19 @@ import java.util.TreeSet;
  * A checked-in file with one line for each thing that programs may depend on. Lines are only ever
  * added.
  */
-record Listing(Path file) {
+public record Listing(Path file) {
   private static final String RECORD = "oncefs.record";
 
-  static Listing named(String name) {
-    return new Listing(Path.of("..", "compat", "listings", name + ".txt"));
+  public static Listing named(String name) {
+    return new Listing(Path.of("../../ops/compat/listings", name + ".txt"));
   }
 
-  SortedSet<String> lines() throws IOException {
+  public SortedSet<String> lines() throws IOException {
     return new TreeSet<>(Files.exists(file) ? Files.readAllLines(file) : Set.of());
   }
 
   /** Fails if a listed line is gone, or if a new one has not been listed. */
-  void assertMatches(Collection<String> current) throws IOException {
+  public void assertMatches(Collection<String> current) throws IOException {
     assertNothingRemoved(current);
     assertEquals(
         "",
@@ -36,7 +36,7 @@ record Listing(Path file) {
   }
 
   /** Fails if a listed line is gone. With {@code -Doncefs.record=true}, adds the new lines. */
-  void assertNothingRemoved(Collection<String> current) throws IOException {
+  public void assertNothingRemoved(Collection<String> current) throws IOException {
     SortedSet<String> listed = lines();
     assertEquals(
         "",

@@ -10,16 +10,26 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 
 /**
  * A checked-in file with one line for each thing that programs may depend on. Lines are only ever
  * added.
+ *
+ * @param extendedBy tests whether a listed line, the first argument, lives on in a longer line
  */
-public record Listing(Path file) {
+public record Listing(Path file, BiPredicate<String, String> extendedBy) {
   private static final String RECORD = "oncefs.record";
 
   public static Listing named(String name) {
-    return new Listing(Path.of("../../ops/compat/listings", name + ".txt"));
+    return new Listing(
+        Path.of("../../ops/compat/listings", name + ".txt"), (listed, current) -> false);
+  }
+
+  /** Returns this listing with a rule by which its lines may grow. */
+  public Listing growing(BiPredicate<String, String> rule) {
+    return new Listing(file, rule);
   }
 
   public SortedSet<String> lines() throws IOException {
@@ -40,7 +50,10 @@ public record Listing(Path file) {
     SortedSet<String> listed = lines();
     assertEquals(
         "",
-        without(listed, current),
+        without(listed, current)
+            .lines()
+            .filter(gone -> current.stream().noneMatch(line -> extendedBy.test(gone, line)))
+            .collect(Collectors.joining("\n")),
         "Programs may depend on these lines of " + file + ", which were removed or changed.");
     if (Boolean.getBoolean(RECORD)) {
       listed.addAll(current);

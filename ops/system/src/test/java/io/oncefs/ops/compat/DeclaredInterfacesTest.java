@@ -103,6 +103,11 @@ class DeclaredInterfacesTest {
   }
 
   @Test
+  void helmValues() throws Exception {
+    Listing.named("helm").assertMatches(HelmValues.lines());
+  }
+
+  @Test
   void wireMessages() throws Exception {
     List<String> lines = new ArrayList<>();
     Stream.of(ChunkCall.getDescriptor(), MasterCall.getDescriptor())

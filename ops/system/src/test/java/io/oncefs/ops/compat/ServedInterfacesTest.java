@@ -1,6 +1,7 @@
 package io.oncefs.ops.compat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
@@ -18,6 +19,7 @@ import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.AdminGuard;
+import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.metrics.MetricDescriptions;
 import io.oncefs.ops.http.metrics.PrometheusFamilies;
 import io.oncefs.ops.s3.Gateway;
@@ -42,6 +44,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -262,6 +265,30 @@ class ServedInterfacesTest {
     Listing.named("http").assertNothingRemoved(lines);
   }
 
+  @Test
+  void everyRouteIsServedByTheServersOfItsKind() throws Exception {
+    String follower = cluster.endpoints().get((cluster.leader() + 1) % 3).http();
+    for (Route route : Route.values()) {
+      boolean everywhere = route.kind() == Route.Kind.PAGE || route.kind() == Route.Kind.ACTION;
+      for (String server :
+          everywhere
+              ? List.of(follower, chunkserver(), gateway.httpAddress())
+              : List.of(follower)) {
+        assertNotEquals(
+            status(route.kind(), server, "/unknown"),
+            status(route.kind(), server, route.path()),
+            route + " at " + server);
+      }
+    }
+  }
+
+  private int status(Route.Kind kind, String server, String path) throws Exception {
+    return switch (kind) {
+      case PAGE, MASTER_PAGE -> http.get(server, path).status();
+      case ACTION, MASTER_ACTION -> http.post(server, path, "").status();
+    };
+  }
+
   private void describe(String kind, String server, String page, List<String> lines)
       throws Exception {
     AdminClient.Reply reply = http.get(server, page);
@@ -309,6 +336,28 @@ class ServedInterfacesTest {
       }
     }
     Listing.named("cli-json").assertNothingRemoved(lines);
+  }
+
+  /** Only this command arranges its columns at run time, where no listing sees their order. */
+  @Test
+  void plainColumnsOfLs() throws IOException {
+    succeed("put LOCAL /listed");
+    assertPlainColumns("ls /listed", "type length chunks modified path");
+    assertPlainColumns(
+        "ls -l /listed",
+        "type length chunks id replication chunkBytes firstOffset finished modified path mode owner"
+            + " group");
+  }
+
+  private static void assertPlainColumns(String line, String columns) throws IOException {
+    JsonNode row = succeed(line + " -o json").json().get(0);
+    List<String> expected =
+        Stream.of(columns.split(" ", -1))
+            .map(row::get)
+            .map(cell -> cell.isNull() ? "" : cell.asText())
+            .toList();
+    List<String> cells = List.of(succeed(line + " -o plain").out().split("[\t\n]", -1));
+    assertEquals(expected, cells.subList(0, expected.size()));
   }
 
   /** Problems come and go, so their fields are not listed. */

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsBuilder;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -41,8 +42,14 @@ public final class LiveCluster implements AutoCloseable {
 
   private final Path directory;
   private final AtomicBoolean owned;
+  private final Closeable reservation;
 
   private LiveCluster(Path directory, boolean owned) {
+    this(directory, owned, () -> {});
+  }
+
+  private LiveCluster(Path directory, boolean owned, Closeable reservation) {
+    this.reservation = reservation;
     this.directory = directory;
     this.owned = new AtomicBoolean(owned);
   }
@@ -82,6 +89,24 @@ public final class LiveCluster implements AutoCloseable {
     cluster.oncefs(bootstrap.toArray(String[]::new));
     cluster.oncefs(
         "add-chunkserver", "--count=" + chunkservers, "--port=" + (port + 10), cluster.dir());
+    return cluster;
+  }
+
+  /** Starts the plaintext cluster of a release's fixture, as soon as its ports are free. */
+  public static LiveCluster startStored(String release) throws IOException, InterruptedException {
+    FileChannel ports =
+        FileChannel.open(Checkout.root().resolve("ops/target/" + release + ".lock"), CREATE, WRITE);
+    // The ports are part of the stored data, so the tests of other modules must wait.
+    FileLock unused = ports.lock();
+    LiveCluster cluster = new LiveCluster(Files.createTempDirectory("oncefs-cluster"), true, ports);
+    Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
+    Path fixture = Checkout.root().resolve("ops/compat/fixtures/" + release + ".tar.gz");
+    Processes.run(
+        new ProcessBuilder(
+                "tar", "-xzf", fixture.toString(), "--strip-components=2", "oncefs/local")
+            .directory(cluster.directory.toFile()),
+        Duration.ofMinutes(5));
+    cluster.restartKilled();
     return cluster;
   }
 
@@ -249,7 +274,7 @@ public final class LiveCluster implements AutoCloseable {
     if (!owned.getAndSet(false)) {
       return;
     }
-    try {
+    try (reservation) {
       oncefs("stop", dir());
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {

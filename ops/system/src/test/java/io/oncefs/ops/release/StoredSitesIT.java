@@ -64,6 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
  * describes their contents.
  */
 @Tag("long")
+@Tag("fixed")
 class StoredSitesIT {
   private static final String RELEASE = "33dcb75e";
   private static final int S3_PORT = 14_562;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Resumes a job from the checkpoint that it took with the connector of version 0.3.0. */
 @Tag("long")
+@Tag("fixed")
 class StoredCheckpointTest {
   @TempDir private Path work;
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Resumes a query from the checkpoint that it wrote with the connector of version 0.3.0. */
 @Tag("long")
+@Tag("fixed")
 class StoredCheckpointTest {
 
   /** Batch 0 has the 990 lines that fit its limit. Batch 1 was planned, but not committed. */

@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim;
 
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.actor.PromotedCopy;
 import io.oncefs.ops.sim.bank.BankWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
@@ -112,10 +113,10 @@ final class Applications {
     }
   }
 
-  /** Continues the workloads that can fail over, on the promoted copy at a path. */
-  void continueOnMirror(SimClient client, String root) {
+  /** Continues the workloads that can fail over, on the promoted copy. */
+  void continueOnMirror(PromotedCopy copy) {
     if (consumers != null) {
-      consumers.continueOnMirror(client, root);
+      consumers.continueOnMirror(copy);
     }
   }
 

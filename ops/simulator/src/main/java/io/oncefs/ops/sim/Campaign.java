@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim;
 
 import io.oncefs.ops.sim.cluster.Fault;
+import io.oncefs.ops.sim.coverage.CheckCounts;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.runtime.real.Threads;
@@ -33,6 +34,7 @@ public final class Campaign {
   private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
   private final Map<CoverageProbe, Long> probeHits = new EnumMap<>(CoverageProbe.class);
   private final List<Long> nondeterministicSeeds = new ArrayList<>();
+  private final CheckCounts checks = new CheckCounts();
   private long seeds;
   private long failures;
   private long acknowledged;
@@ -111,6 +113,7 @@ public final class Campaign {
     events += result.events();
     result.faults().forEach((fault, times) -> faults.merge(fault, (long) times, Long::sum));
     result.probeHits().forEach((probe, times) -> probeHits.merge(probe, times, Long::sum));
+    checks.addRun(result.checks());
     if (!result.isClean()) {
       failures++;
       onFailure.accept(result);
@@ -156,6 +159,10 @@ public final class Campaign {
 
   public long events() {
     return events;
+  }
+
+  public CheckCounts checks() {
+    return checks;
   }
 
   public Map<Fault, Long> faults() {

@@ -6,12 +6,14 @@ import io.oncefs.common.Slice;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.ops.history.Anomaly;
 import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -68,6 +70,7 @@ final class FinalCheck {
       applications.deleteAll(client);
     }
     awaitQuiescence();
+    run.checks().completeUnless(QuiescenceCheck.hasGarbage(cluster), Excuse.GARBAGE_ON_LOST_DISK);
     run.checkMasters();
     for (Simulation.Target each : targets) {
       byte[] content = run.await(SimReader.read(client, each.file()), each.path() + " to be read");
@@ -83,21 +86,24 @@ final class FinalCheck {
       if (!Arrays.equals(followed, content)) {
         run.anomaly("a tailer of " + each.path() + " gets other bytes than a reader");
       }
-      ReplicaComparison.check(cluster.servers, chunks(each), content).forEach(run::anomaly);
+      ReplicaComparison.check(cluster.servers, chunks(each), content, run.checks())
+          .forEach(run::anomaly);
     }
   }
 
   /** Lets one replica vanish, and waits until it is replaced. Only the census can notice that. */
   private void loseReplica() {
-    List<ChunkRow> candidates =
-        cluster
-            .read(
-                rows ->
-                    Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE))
-            .stream()
-            .filter(each -> holders(each).size() > 1)
-            .toList();
+    List<ChunkRow> all =
+        cluster.read(
+            rows ->
+                Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE));
+    List<ChunkRow> candidates = all.stream().filter(each -> holders(each).size() > 1).toList();
+    run.checks().completeUnless(candidates.isEmpty(), Excuse.NO_REPLICATED_CHUNK);
     if (candidates.isEmpty()) {
+      all.stream()
+          .filter(each -> !each.isOpen() && !each.isRemoved() && !each.isFragment())
+          .filter(each -> cluster.read(rows -> new TierIndex(rows).image(each.id()) == null))
+          .forEach(each -> run.anomaly(each + " has neither two replicas nor an image"));
       return;
     }
     ChunkRow row = candidates.get(cluster.scheduler.random().nextInt(candidates.size()));

@@ -37,10 +37,7 @@ final class QuiescenceCheck {
       List<String> pending = new ArrayList<>(Invariants.broken(view::rows));
       Counts counts = Counts.of(view::rows);
       addIfAny(pending, counts.trashed() + counts.deletedTrees(), "deleted trees");
-      // Replicas on a lost disk cannot be dropped until the masters are told that it is lost.
-      if (!cluster.hasLostDisks()) {
-        pending.addAll(drops(view::rows));
-      }
+      pending.addAll(drops(view::rows, cluster));
       addIfAny(pending, counts.arrivingCopies(), "copies to make");
       addIfAny(
           pending,
@@ -75,9 +72,18 @@ final class QuiescenceCheck {
     }
   }
 
-  private static List<String> drops(RowSource rows) {
+  /** Returns whether any replica remains to be dropped, even on a lost disk. */
+  static boolean hasGarbage(SimCluster cluster) {
+    return !cluster
+        .read(rows -> Scans.keys(rows.rows(ChunkTables.GARBAGE).scan(null, null), 1))
+        .isEmpty();
+  }
+
+  /** Replicas on a lost disk cannot be dropped until the masters are told that it is lost. */
+  private static List<String> drops(RowSource rows, SimCluster cluster) {
     ChunkIndex index = new ChunkIndex(rows);
     return Scans.keys(rows.rows(ChunkTables.GARBAGE).scan(null, null), UNLIMITED).stream()
+        .filter(each -> !cluster.lostStores.contains(each.store()))
         .map(each -> each + " is still to be dropped: " + index.row(new ChunkId(each.chunk())))
         .toList();
   }

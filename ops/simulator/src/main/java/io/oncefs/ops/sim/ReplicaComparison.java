@@ -6,7 +6,10 @@ import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
+import io.oncefs.common.StoreId;
 import io.oncefs.ops.sim.cluster.SimServer;
+import io.oncefs.ops.sim.coverage.CheckCounts;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ReplicaLocation;
 import java.util.ArrayList;
@@ -20,7 +23,8 @@ import java.util.List;
 final class ReplicaComparison {
   private ReplicaComparison() {}
 
-  static List<String> check(List<SimServer> servers, List<ChunkInfo> chunks, byte[] content) {
+  static List<String> check(
+      List<SimServer> servers, List<ChunkInfo> chunks, byte[] content, CheckCounts checks) {
     List<String> violations = new ArrayList<>();
     long end = 0;
     for (ChunkInfo each : chunks) {
@@ -37,12 +41,19 @@ final class ReplicaComparison {
         continue;
       }
       end += sealedAt.length();
-      for (ReplicaLocation replica :
-          each.tier().isEmpty() ? each.description().replicas() : List.<ReplicaLocation>of()) {
-        servers.stream()
-            .filter(server -> server.id().equals(replica.store()))
-            .filter(server -> !server.hasLostBatches(each.description().chunk()))
-            .forEach(server -> compare(server, each, sealedAt, content, violations));
+      List<StoreId> stores =
+          each.tier().isEmpty()
+              ? each.description().replicas().stream().map(ReplicaLocation::store).toList()
+              : List.of();
+      List<SimServer> holders = servers.stream().filter(it -> stores.contains(it.id())).toList();
+      for (SimServer server : holders) {
+        boolean damaged = server.hasLostBatches(each.description().chunk());
+        checks.completeUnless(damaged, Excuse.REPLICA_LOST_BATCHES);
+        if (!damaged) {
+          compare(server, each, sealedAt, content, violations);
+        } else if (holders.size() == 1) {
+          violations.add(each.description().chunk() + " has only a replica that lost batches");
+        }
       }
     }
     return violations;

@@ -10,7 +10,9 @@ import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.ops.history.NumberedRecord;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimServer;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import java.util.ArrayList;
@@ -20,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Deletes a new file during appends and restores it from the trash. The outcome of each append must
- * match the restored content. The check is skipped if an outage prevents the restore.
+ * match the restored content. The check is excused if an outage prevents the restore.
  */
 final class SimDeletion {
   private static final int APPENDS = 12;
@@ -40,6 +42,7 @@ final class SimDeletion {
   private final SplittableRandom random;
   private final RunHistory history = new RunHistory();
   private boolean inTrash;
+  private boolean ended;
 
   SimDeletion(Simulation run, SimClient client, Simulation.Target target, AppendSession appender) {
     this.run = run;
@@ -49,7 +52,7 @@ final class SimDeletion {
     this.random = run.cluster().scheduler.random();
   }
 
-  /** Completes once the file is restored and checked, or fails if that was not possible. */
+  /** Completes once the file is restored and checked, or the check is excused. */
   CompletableFuture<Void> run() {
     List<CompletableFuture<Void>> appends = new ArrayList<>();
     for (int i = 1; i <= APPENDS; i++) {
@@ -68,7 +71,18 @@ final class SimDeletion {
         .thenCompose(restored -> all)
         .thenCompose(ignored -> pause(LATE_NANOS))
         .thenCompose(ignored -> SimReader.read(client, target.file()))
-        .thenAccept(content -> run.guarded(() -> compare(content)));
+        .handle(
+            (content, thrown) -> {
+              run.guarded(
+                  () -> {
+                    if (thrown == null) {
+                      compare(content);
+                    } else {
+                      excuse(Excuse.UNDELETE_FAILED);
+                    }
+                  });
+              return null;
+            });
   }
 
   /** Drops replies, so that the file holds unacknowledged appends when it is deleted. */
@@ -148,7 +162,20 @@ final class SimDeletion {
             MasterReply.Status.class);
   }
 
+  /** Gives the check up, unless it has ended. Only a fault may cause that. */
+  void excuse(Excuse excuse) {
+    if (!ended) {
+      ended = true;
+      run.checks().excuse(excuse);
+      if (!run.hadFaults()) {
+        run.anomaly(target.path() + " was not deleted and restored, although there was no fault");
+      }
+    }
+  }
+
   private void compare(byte[] content) {
+    ended = true;
+    run.checks().complete(Check.UNDELETED_FILE);
     HistoryChecker.check(history.attempts(target.path()), List.of(), content)
         .forEach(each -> run.anomaly(target.path() + " was deleted and restored: " + each));
   }

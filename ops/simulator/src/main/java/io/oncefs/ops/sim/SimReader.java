@@ -6,6 +6,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.history.Observation;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Check;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,6 +62,7 @@ public final class SimReader {
                 (bytes, failed) -> {
                   inFlight -= myIncarnation == incarnation ? 1 : 0;
                   if (failed == null && myIncarnation == incarnation) {
+                    run.checks().complete(Check.READ);
                     run.history()
                         .read(
                             new Observation(

@@ -4,6 +4,7 @@ import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileOptions;
@@ -30,6 +31,7 @@ final class SimScratch {
   private final String prefix;
   private long files;
   private long incarnation;
+  private @Nullable SimDeletion deletion;
 
   SimScratch(Simulation run, SimClient client, int number) {
     this.run = run;
@@ -40,6 +42,9 @@ final class SimScratch {
 
   /** Resumes after the client has started, and first deletes the previous process's file. */
   void clientStarted() {
+    if (deletion != null) {
+      deletion.excuse(Excuse.UNDELETE_INTERRUPTED);
+    }
     incarnation++;
     long myIncarnation = incarnation;
     if (files > 0) {
@@ -90,10 +95,8 @@ final class SimScratch {
             remove(path, myIncarnation);
           } else if (run.workload().deletesDuringAppends()) {
             Simulation.Target target = new Simulation.Target(path, file);
-            then(
-                new SimDeletion(run, client, target, session).run(),
-                myIncarnation,
-                done -> append(path, session, 0, myIncarnation));
+            deletion = new SimDeletion(run, client, target, session);
+            then(deletion.run(), myIncarnation, done -> append(path, session, 0, myIncarnation));
           } else {
             append(path, session, 1 + random.nextInt(5), myIncarnation);
           }

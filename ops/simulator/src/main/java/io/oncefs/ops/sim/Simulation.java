@@ -9,7 +9,10 @@ import io.oncefs.ops.sim.cluster.SimArchive;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
+import io.oncefs.ops.sim.coverage.Check;
+import io.oncefs.ops.sim.coverage.CheckCounts;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.ops.sim.mirror.MirrorSite;
 import io.oncefs.ops.sim.nemesis.Nemesis;
@@ -53,6 +56,7 @@ public final class Simulation implements ActorWorkload.Run {
   private final long seed;
   private final SimulationPlan plan;
   private final RunHistory history = new RunHistory();
+  private final CheckCounts checks = new CheckCounts();
   private final List<String> anomalies = new ArrayList<>();
   private final List<Target> targets = new ArrayList<>();
   private final List<SimWriter> writers = new ArrayList<>();
@@ -148,6 +152,7 @@ public final class Simulation implements ActorWorkload.Run {
         cluster.oracle.retriesRecordedAgain(),
         Map.copyOf(nemesis.injected()),
         probeHits(),
+        checks,
         events,
         trace);
   }
@@ -332,6 +337,11 @@ public final class Simulation implements ActorWorkload.Run {
     return cluster;
   }
 
+  @Override
+  public CheckCounts checks() {
+    return checks;
+  }
+
   RunHistory history() {
     return history;
   }
@@ -367,14 +377,16 @@ public final class Simulation implements ActorWorkload.Run {
 
   void tailed(SimTailer.Piece piece) {
     tailed.add(piece);
+    checks.complete(Check.READ);
   }
 
   /** Checks the failure of a read that began at this time. */
   void readFailed(Failure failure, long sinceNanos) {
     failedReads++;
+    checks.excuse(Excuse.READ_FAILED);
     if (failure.kind() == Failure.Kind.CORRUPT
         ? !cluster.bucket.hasReadBadlySince(sinceNanos)
-        : failure.isTransient() && !hadFaults()) {
+        : !hadFaults()) {
       anomaly("a read failed: " + failure);
     }
   }

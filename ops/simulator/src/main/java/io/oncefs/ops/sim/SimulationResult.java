@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim;
 
 import io.oncefs.ops.sim.cluster.Fault;
+import io.oncefs.ops.sim.coverage.CheckCounts;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ public record SimulationResult(
     long recordedAgain,
     Map<Fault, Integer> faults,
     Map<CoverageProbe, Long> probeHits,
+    CheckCounts checks,
     long events,
     long trace) {
   public boolean isClean() {

@@ -101,6 +101,8 @@ class SimulationTest {
     campaign.run(first, seeds, repeated, 3);
     assertEquals(List.of(), reports);
     assertEquals(
+        List.of(), campaign.checks().exceededBounds(), "checks that are excused too often");
+    assertEquals(
         List.of(), campaign.nondeterministicSeeds(), "runs that depend on more than their seed");
   }
 

@@ -9,6 +9,7 @@ import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.CheckCounts;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange.SetModified;
 import io.oncefs.protocol.MasterReply;
@@ -39,6 +40,9 @@ public abstract class ActorWorkload {
     void guarded(Runnable task);
 
     void anomaly(String what);
+
+    /** Returns where the checkers count their completed and excused cases. */
+    CheckCounts checks();
 
     /** Returns whether every workload of the run has attempted all its operations. */
     boolean hasEnded();
@@ -118,6 +122,10 @@ public abstract class ActorWorkload {
   /** Returns whether an actor is still in the middle of something. */
   public final boolean isBusy() {
     return allActors.stream().anyMatch(Actor::isBusy);
+  }
+
+  public final CheckCounts checks() {
+    return run.checks();
   }
 
   final void guarded(Runnable task) {

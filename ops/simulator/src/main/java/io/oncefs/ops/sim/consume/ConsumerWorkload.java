@@ -14,9 +14,12 @@ import io.oncefs.common.Slice;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.actor.PromotedCopy;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
@@ -26,6 +29,7 @@ import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.sim.SimHost;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +45,9 @@ import org.jspecify.annotations.Nullable;
  * also continues on the promoted copy, where the same must hold.
  */
 public final class ConsumerWorkload extends ActorWorkload {
-  static final String TOP = "/consume";
+  /** The directory that has the inputs, the outputs and the cursor. */
+  public static final String TOP = "/consume";
+
   static final String INPUT = TOP + "/in";
   static final String BELOW = INPUT + "/below";
 
@@ -66,6 +72,10 @@ public final class ConsumerWorkload extends ActorWorkload {
 
   private final SplittableRandom random;
   private final Pipeline source;
+
+  /** The names of the inputs that a forced promotion has moved out of the copy. */
+  private final Set<String> setAside = new HashSet<>();
+
   private @Nullable Log pieces;
   private boolean beganAtOldLevel;
   private boolean drained;
@@ -165,7 +175,10 @@ public final class ConsumerWorkload extends ActorWorkload {
       justified = promoted ? !name.isEmpty() : log.filter(each -> each.truncations > 0).isPresent();
       hit(promoted ? CoverageProbe.CONSUMER_AHEAD_OF_COPY : CoverageProbe.CONSUMER_TRUNCATED);
     } else if (failure.kind() == Failure.Kind.NOT_FOUND) {
-      justified = log.filter(each -> each.deleted).isPresent();
+      justified =
+          log.filter(each -> each.deleted).isPresent()
+              || (promoted && setAside.contains(name))
+              || (promoted && Losses.renamedCopyIn(failure.message()).isPresent());
     } else {
       return false;
     }
@@ -208,10 +221,12 @@ public final class ConsumerWorkload extends ActorWorkload {
       } catch (OperationFailed failed) {
         failures++;
         last = failed.failure();
-        if (promoted && needsOperator(failed.failure(), pipeline, session)) {
+        if (promoted && lacksCursor(failed.failure(), pipeline, session)) {
+          checks().excuse(Excuse.CURSOR_NOT_COPIED);
+          new CopyCheck(pipeline, session, run).checkOutputs();
           return false;
         } else if (isLoss(failed.failure(), promoted)) {
-          run.await(pipeline.skipLosses(session).handle((done, thrown) -> true), "a reset");
+          run.await(pipeline.remedy(session, last).handle((done, thrown) -> true), "a reset");
         } else {
           requireCausedByFaults(failed.failure());
           // The workload of tiers ends the faults of the bucket and the keys only afterwards.
@@ -224,13 +239,11 @@ public final class ConsumerWorkload extends ActorWorkload {
   }
 
   /**
-   * A consumer cannot continue on a mirror if its source trimmed the cursor before it was copied,
-   * or if a renamed copy happens to have the id of its original.
+   * A consumer cannot continue on a mirror if its source trimmed the cursor before it was copied.
    */
-  private boolean needsOperator(Failure failure, Pipeline copy, ClusterSession session) {
-    return failure.message().contains("is its copy")
-        || (failure.message().contains("holds no position")
-            && new CopyCheck(copy, session, run).status(copy.cursor()).firstOffset() > 0);
+  private boolean lacksCursor(Failure failure, Pipeline copy, ClusterSession session) {
+    return failure.message().contains("holds no position")
+        && new CopyCheck(copy, session, run).status(copy.cursor()).firstOffset() > 0;
   }
 
   private <T> T attempt(CompletableFuture<T> future) throws OperationFailed {
@@ -248,9 +261,11 @@ public final class ConsumerWorkload extends ActorWorkload {
   @Override
   public void settle(SimClient client) {
     // A lost disk can keep an upgrade from reaching the level that consumers need.
-    drained =
-        cluster.read(Counters::level).includes(FeatureLevel.V9)
-            && drain(source, client.session(), false);
+    if (cluster.read(Counters::level).includes(FeatureLevel.V9)) {
+      drained = drain(source, client.session(), false);
+    } else {
+      requireRefusal(client);
+    }
     CopyCheck check = new CopyCheck(source, client.session(), run);
     check.files().forEach(each -> sealIfOpen(client, each));
     if (drained) {
@@ -258,6 +273,17 @@ public final class ConsumerWorkload extends ActorWorkload {
       seal(client, source.cursor());
       if (check.status(source.cursor()).firstOffset() > 0) {
         hit(CoverageProbe.CONSUMER_CURSOR_TRIMMED);
+      }
+    }
+  }
+
+  private void requireRefusal(SimClient client) {
+    try {
+      attempt(source.open(client.session()));
+      run.anomaly("a consumer was opened below feature level 9");
+    } catch (OperationFailed refused) {
+      if (refused.failure().kind() != Failure.Kind.UPGRADE_REQUIRED) {
+        run.anomaly("a consumer below feature level 9 got " + refused.failure());
       }
     }
   }
@@ -270,19 +296,26 @@ public final class ConsumerWorkload extends ActorWorkload {
 
   @Override
   public void check(SimClient client) {
+    checks().completeUnless(!drained, Excuse.CONSUMER_AT_OLD_LEVEL);
     if (!drained) {
       return;
     }
     Set<String> copied = new CopyCheck(source, client.session(), run).run();
-    for (Log each : logs) {
-      // A file that comes and goes between two listings is never an input.
-      boolean seen = each.acknowledged.stream().anyMatch(copied::contains);
-      if (seen && each.deleted && !each.trimmed && each.truncations == 0) {
-        hit(CoverageProbe.CONSUMER_INPUT_DELETED);
-        if (!copied.containsAll(each.acknowledged) && !source.losses().wasRemoved(each.name)) {
-          run.anomaly("records of the deleted " + each.name + " were skipped silently");
-        }
-      }
+    logs.stream().filter(each -> each.deleted).forEach(each -> checkDeleted(each, copied));
+  }
+
+  private void checkDeleted(Log log, Set<String> copied) {
+    List<String> missing =
+        log.acknowledged.stream().filter(each -> !copied.contains(each)).toList();
+    if (missing.isEmpty() || source.losses().wasRemoved(log.name)) {
+      hit(CoverageProbe.CONSUMER_INPUT_DELETED);
+      checks().complete(Check.CONSUMED_FILE);
+    } else if (log.trimmed || log.truncations > 0) {
+      checks().excuse(Excuse.INPUT_EDITED_AND_DELETED);
+    } else if (log.acknowledged.stream().noneMatch(copied::contains)) {
+      checks().excuse(Excuse.INPUT_NEVER_LISTED);
+    } else {
+      run.anomaly("records of the deleted " + log.name + " were skipped silently");
     }
   }
 
@@ -290,13 +323,21 @@ public final class ConsumerWorkload extends ActorWorkload {
    * Continues the consumer on a promoted mirror of the root directory, after the producers have
    * appended there too, and checks its outputs.
    */
-  public void continueOnMirror(SimClient client, String root) {
+  public void continueOnMirror(PromotedCopy promoted) {
+    SimClient client = promoted.client();
+    Pipeline copy = source.onMirror(promoted.root());
+    CopyCheck check = new CopyCheck(copy, client.session(), run);
     // Copies have original ids only if both clusters had level 9 from the start.
     if (beganAtOldLevel) {
+      checks().excuse(Excuse.MIRROR_AT_OLD_LEVEL);
+      check.checkOutputs();
       return;
     }
-    Pipeline copy = source.onMirror(root);
-    CopyCheck check = new CopyCheck(copy, client.session(), run);
+    promoted.setAside().stream()
+        .filter(each -> each.contains(INPUT))
+        .map(Losses::fileIn)
+        .filter(each -> !each.isEmpty())
+        .forEach(setAside::add);
     if (random.nextBoolean() && !drain(copy, client.session(), true)) {
       return;
     }
@@ -310,6 +351,7 @@ public final class ConsumerWorkload extends ActorWorkload {
     appendNow(client, late, List.of(LATE_LABEL + 1, LATE_LABEL + 2));
     if (drain(copy, client.session(), true)) {
       check.run();
+      checks().completeUnless(!setAside.isEmpty(), Excuse.INPUT_SET_ASIDE);
       hit(CoverageProbe.CONSUMER_PROMOTED);
     }
   }

@@ -122,7 +122,7 @@ final class Copier extends Actor {
 
   private void onFailure(Failure failure) {
     if (workload.isLoss(failure, false)) {
-      then(workload.source().skipLosses(session()), skipped -> next(), this::onOtherFailure);
+      then(workload.source().remedy(session(), failure), skipped -> next(), this::onOtherFailure);
     } else {
       onOtherFailure(failure);
     }

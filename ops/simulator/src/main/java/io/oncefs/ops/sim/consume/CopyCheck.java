@@ -2,11 +2,14 @@ package io.oncefs.ops.sim.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.consume.Records.Copied;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileStatus;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -58,6 +62,15 @@ final class CopyCheck {
 
   /** Runs the check, and returns the labels in the outputs. */
   Set<String> run() {
+    List<Copied> copied = checkOutputs();
+    for (FileStatus each : files()) {
+      check(each, copied);
+    }
+    return copied.stream().map(Copied::label).collect(Collectors.toSet());
+  }
+
+  /** Checks what must hold even if the consumer has not caught up, and returns the outputs. */
+  List<Copied> checkOutputs() {
     List<Copied> copied = output(pipeline.outputPaths().get(0));
     require(copied.equals(output(pipeline.outputPaths().get(1))), "the two outputs differ");
     Set<String> labels = new HashSet<>();
@@ -65,10 +78,7 @@ final class CopyCheck {
       require(!each.label().equals("?"), each + " is not a whole record");
       require(labels.add(each.label()), each + " was copied twice");
     }
-    for (FileStatus each : files()) {
-      check(each, copied);
-    }
-    return labels;
+    return copied;
   }
 
   private void check(FileStatus file, List<Copied> all) {
@@ -88,19 +98,18 @@ final class CopyCheck {
               + (name.isEmpty() ? "not ignored" : "not copied"));
       present.add(expected);
     }
-    // This file is never edited, and its id may also be the original id of a copy.
-    if (name.equals(ConsumerWorkload.LATE_NAME)) {
-      return;
-    }
+    // The id of the late file may also be the original id of a copy.
+    boolean isLate = name.equals(ConsumerWorkload.LATE_NAME);
     List<Copied> copied =
         all.stream()
             .filter(each -> each.originalId() == file.originalId())
-            .filter(each -> !each.label().startsWith(ConsumerWorkload.LATE_LABEL))
+            .filter(each -> each.label().startsWith(ConsumerWorkload.LATE_LABEL) == isLate)
             .toList();
     Set<Long> offsets = copied.stream().map(Copied::offset).collect(Collectors.toSet());
     // A mirror can have a file under its hidden first name, and lack what the source has trimmed
     // since the rename. No consumer reads that copy, so none reports the loss.
     boolean isHiddenCopy = name.isEmpty() && !pipeline.root().isEmpty();
+    run.checks().completeUnless(isHiddenCopy && file.firstOffset() > 0, Excuse.INPUT_HIDDEN);
     for (long offset = 0; offset < file.firstOffset() && !isHiddenCopy; offset += size) {
       require(
           offsets.contains(offset) || pipeline.losses().wasTrimmed(name, offset),
@@ -115,8 +124,19 @@ final class CopyCheck {
     }
   }
 
+  /** An output is created by the first commit that has bytes for it. */
   private List<Copied> output(String path) {
-    return new String(read(status(path)), UTF_8)
+    CompletableFuture<MasterReply.Status> found =
+        session.ask(new MasterRequest.Stat(path), MasterReply.Status.class);
+    if (run.await(
+        found.handle(
+            (reply, thrown) ->
+                thrown != null
+                    && OperationFailed.failureOf(thrown).kind() == Failure.Kind.NOT_FOUND),
+        path)) {
+      return List.of();
+    }
+    return new String(read(run.await(found, path).status()), UTF_8)
         .lines()
         .filter(line -> !line.isEmpty())
         .map(Copied::parse)

@@ -3,6 +3,7 @@ package io.oncefs.ops.sim.consume;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,6 +12,12 @@ import java.util.regex.Pattern;
 final class Losses {
   private static final Pattern FILE = Pattern.compile("/(log\\d+|pieces)\\b");
   private static final Pattern RANGE = Pattern.compile("from offset (\\d+) to (\\d+) were trimmed");
+
+  private static final Pattern RENAMED =
+      Pattern.compile("(/\\S+) was read on another cluster, .* If (/\\S+) is its copy");
+
+  /** A renamed copy that a consumer cannot recognize, because it has the id of its original. */
+  record RenamedCopy(String path, String formerPath) {}
 
   private record Trim(String file, long from, long to) {}
 
@@ -22,6 +29,14 @@ final class Losses {
   static String fileIn(String message) {
     Matcher file = FILE.matcher(message);
     return file.find() ? file.group(1) : "";
+  }
+
+  /** Returns the file that a message asks to rename back, if it really is the missing input. */
+  static Optional<RenamedCopy> renamedCopyIn(String message) {
+    Matcher paths = RENAMED.matcher(message);
+    return paths.find() && fileIn(paths.group(1)).equals(fileIn(paths.group(2)))
+        ? Optional.of(new RenamedCopy(paths.group(2), paths.group(1)))
+        : Optional.empty();
   }
 
   Losses copy() {

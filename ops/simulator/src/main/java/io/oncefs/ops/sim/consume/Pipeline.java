@@ -8,8 +8,11 @@ import io.oncefs.client.consume.CursorSettings;
 import io.oncefs.client.consume.Delivery;
 import io.oncefs.client.consume.InputContext;
 import io.oncefs.client.consume.ReadSettings;
+import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +57,18 @@ record Pipeline(
         .thenCompose(context -> ConsumerSession.open(context, input(), cursor(), cursorSettings));
   }
 
-  CompletableFuture<Boolean> skipLosses(ClusterSession session) {
+  /** Does what an operator would after a lost position: renames a file back, or skips the loss. */
+  CompletableFuture<?> remedy(ClusterSession session, Failure failure) {
+    return Losses.renamedCopyIn(failure.message())
+        .<CompletableFuture<?>>map(
+            copy ->
+                session.change(
+                    id -> new MasterRequest.Rename(id, copy.path(), copy.formerPath(), false),
+                    MasterReply.Status.class))
+        .orElseGet(() -> skipLosses(session));
+  }
+
+  private CompletableFuture<Boolean> skipLosses(ClusterSession session) {
     return context(session)
         .thenCompose(
             context ->

@@ -5,7 +5,9 @@ import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.client.session.read.TailSession;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileLayout.Truncations;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -39,6 +41,7 @@ final class EditedFileReader extends EditActor {
     }
 
     void add(List<Slice> runs) {
+      workload.checks().complete(Check.READ);
       runs.forEach(each -> bytes.writeBytes(each.toBytes()));
     }
 
@@ -85,6 +88,7 @@ final class EditedFileReader extends EditActor {
             case CORRUPT -> workload.cluster.bucket.hasReadBadlySince(beganNanos);
             default -> failure.kind() == Failure.Kind.UNAVAILABLE && workload.hadFaults();
           };
+      workload.checks().excuse(Excuse.READ_FAILED);
       model.require(justified, "a read at", position(), "failed without reason:", failure);
       if (failure.kind() == Failure.Kind.TRUNCATED || failure.kind() == Failure.Kind.TRIMMED) {
         hit(

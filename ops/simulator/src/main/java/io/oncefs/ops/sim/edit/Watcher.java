@@ -7,7 +7,9 @@ import io.oncefs.common.Checks;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.feed.FeedEvent;
@@ -124,12 +126,14 @@ final class Watcher extends Actor {
     then(
         session().ask(request, MasterReply.FeedPage.class),
         page -> {
+          workload.checks().complete(Check.FEED_PAGE);
           onPage.accept(page);
           then.run();
         },
         failure -> {
           if (failure.kind() == Failure.Kind.CURSOR_EXPIRED) {
             workload.expired(this);
+            workload.checks().excuse(Excuse.CURSOR_EXPIRED);
             hit(CoverageProbe.FEED_EXPIRED);
             cursor = null;
             reader = null;

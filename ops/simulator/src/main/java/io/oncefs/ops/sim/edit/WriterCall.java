@@ -5,6 +5,8 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failure.Kind;
 import io.oncefs.common.WriterId;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Check;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileLayout;
 import java.util.Map;
 import java.util.Objects;
@@ -78,6 +80,7 @@ final class WriterCall {
 
   /** A new record was acknowledged. */
   void appended(long recordId, byte[] bytes, Appended answer) {
+    workload.checks().complete(Check.EDITED_APPEND);
     expect(
         "an append",
         answer,
@@ -98,6 +101,9 @@ final class WriterCall {
    * @param previous the last sequence of this incarnation before the call
    */
   void appendFailed(long recordId, Failure failure, boolean fenced, long previous) {
+    workload
+        .checks()
+        .completeUnless(failure.kind() == Kind.OUTCOME_UNKNOWN, Excuse.APPEND_IN_DOUBT);
     ModelFile.Placed early = file.records.get(recordId);
     boolean freedWithFile =
         early != null && failure.kind() == Kind.NOT_FOUND && workload.isFreed(early.chunk());

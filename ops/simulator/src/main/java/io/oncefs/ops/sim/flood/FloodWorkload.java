@@ -9,6 +9,7 @@ import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange;
@@ -126,16 +127,22 @@ public final class FloodWorkload extends ActorWorkload {
           if (isOverload(reply)) {
             run.anomaly("the quiet user's " + request + " got " + reply);
           }
+          checks().completeUnless(hasWaitedTooLong(reply), Excuse.WAITED_FOR_WRITER_TABLE);
           listener.onReply(reply);
         },
         listener::onFailure);
   }
 
   /** An admitted append that waits too long, as in an outage of the masters, has the same code. */
+  private static boolean hasWaitedTooLong(Object reply) {
+    return reply instanceof ChunkReply.Refused refused
+        && refused.message().contains("is waiting for its writer table");
+  }
+
   private static boolean isOverload(Object reply) {
     return (reply instanceof ChunkReply.Refused refused
             && refused.code() == ChunkReply.Refused.Code.OVERLOADED
-            && !refused.message().contains("is waiting for its writer table"))
+            && !hasWaitedTooLong(reply))
         || (reply instanceof MasterReply.Failed failed && failed.message().contains("overloaded"));
   }
 

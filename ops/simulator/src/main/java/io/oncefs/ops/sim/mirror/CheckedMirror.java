@@ -6,10 +6,13 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.consume.ConsumerWorkload;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -20,9 +23,7 @@ import io.oncefs.protocol.mirror.MirrorStatus.Activity;
 import io.oncefs.protocol.mirror.MirrorStatus.Phase;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.runtime.FaultHandler;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
@@ -44,9 +45,6 @@ final class CheckedMirror {
   private final ActorWorkload.Run run;
   private final SplittableRandom random;
   private final List<SimMirror> processes;
-
-  /** The copies that an ordinary writer has appended to just after the promotion. */
-  private final Set<FileId> strayAppends = new HashSet<>();
 
   private boolean promoting;
   private String refusal = "";
@@ -135,13 +133,14 @@ final class CheckedMirror {
   }
 
   private void tryToAppend(ClusterSession session, FileId file) {
+    Slice record = strayRecord(file);
     var unused =
         session
             .appender(file, SimClient.WRITER_SETTINGS)
             .thenCompose(
                 appender ->
                     appender
-                        .append(Slice.of(new byte[] {1}))
+                        .append(record)
                         .whenComplete(
                             (done, thrown) -> {
                               session.close(appender);
@@ -150,9 +149,7 @@ final class CheckedMirror {
                                       && OperationFailed.failureOf(thrown).kind()
                                           == Failure.Kind.PERMISSION_DENIED,
                                   CoverageProbe.MIRROR_REFUSED_WRITER);
-                              if (thrown == null) {
-                                strayAppends.add(file);
-                              }
+
                               if (thrown == null && oracle.phase() != Phase.PROMOTED) {
                                 run.anomaly(
                                     "an ordinary writer has appended to " + file + " in a mirror");
@@ -160,12 +157,13 @@ final class CheckedMirror {
                             }));
   }
 
-  /** Returns whether a file below a directory of the copy has got a byte from that writer. */
-  boolean hasStrayAppendBelow(String directory) {
-    return oracle.target.entries.entrySet().stream()
-        .anyMatch(
-            each ->
-                each.getKey().startsWith(directory) && strayAppends.contains(each.getValue().id()));
+  /**
+   * An attempt may succeed just after the promotion. The consumer's files get an empty record,
+   * because a byte would break their format.
+   */
+  private Slice strayRecord(FileId file) {
+    String path = target.read(rows -> String.valueOf(new FileTree(rows).pathOf(file)));
+    return path.startsWith(root + ConsumerWorkload.TOP) ? Slice.EMPTY : Slice.of(new byte[] {1});
   }
 
   /** Kills both processes, and checks that the status says so. */
@@ -194,8 +192,11 @@ final class CheckedMirror {
 
   void requireActivity(Activity... allowed) {
     MirrorStatus status = status();
-    if (!List.of(allowed).contains(status.activity())
-        && status.problem().contains("within the request timeout")) {
+    boolean timedOut =
+        !List.of(allowed).contains(status.activity())
+            && status.problem().contains("within the request timeout");
+    run.checks().completeUnless(timedOut, Excuse.STATUS_AFTER_TIMEOUT);
+    if (timedOut) {
       // The last fault can make a request time out. That is reported until the next heartbeat.
       status = statusAtNextHeartbeat(status);
     }

@@ -3,6 +3,7 @@ package io.oncefs.ops.sim.mirror;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -97,8 +98,12 @@ final class LocalMirror {
     }
     mirror.awaitPromotion();
     log.check(client.session(), SOURCE + "/log");
-    if (mirror.oracle.target.entries.containsKey("/log")) {
+    boolean copied = mirror.oracle.target.entries.containsKey("/log");
+    run.checks().completeUnless(!copied, Excuse.LOG_NOT_COPIED);
+    if (copied) {
       log.check(client.session(), ABOVE_COPY + "/copy/log");
+    } else if (ending != Ending.PROMOTED_EARLY) {
+      run.anomaly("a mirror that had caught up lacks the log");
     }
     // This appends to the copies, so it follows the check of the log.
     mirror.check();

@@ -22,7 +22,9 @@ import io.oncefs.master.model.row.MirrorRow;
 import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.mirror.TreeHistory.Piece;
 import io.oncefs.ops.sim.mirror.TreeHistory.Version;
 import io.oncefs.protocol.TransactionStatus;
@@ -277,13 +279,11 @@ final class MirrorOracle {
   private void checkWhole(RowSource rows, Commit commit, Set<FileId> expected) {
     Set<Boolean> present = new HashSet<>();
     for (Part each : commit.parts()) {
-      boolean due = each.inside() || expected.contains(each.file());
-      FileEdits edits = due ? sourceRow(each.file()).edits() : FileEdits.NONE;
-      if (due
-          && !left.contains(each.file())
-          && !unreadable.contains(each.file())
-          && edits.truncations().unchangedSince(each.truncations()) >= each.end()
-          && edits.firstOffset() <= each.offset()) {
+      Excuse excuse = excuseFor(each, expected);
+      if (phase() == Phase.PROMOTED && sourceFiles.containsKey(each.file())) {
+        count(excuse);
+      }
+      if (excuse == null) {
         if (!each.inside()) {
           present.add(true);
         }
@@ -300,6 +300,28 @@ final class MirrorOracle {
     }
     if (present.size() > 1) {
       run.anomaly("the mirror has only some of the parts or the name of " + commit);
+    }
+  }
+
+  /** Returns why a copy may lack a part although it has the others, or null if it may not. */
+  private @Nullable Excuse excuseFor(Part part, Set<FileId> expected) {
+    if (!(part.inside() || expected.contains(part.file())) || left.contains(part.file())) {
+      return Excuse.PART_LEFT_TREE;
+    } else if (unreadable.contains(part.file())) {
+      return Excuse.PART_INCOMPLETE;
+    }
+    FileEdits edits = sourceRow(part.file()).edits();
+    return edits.truncations().unchangedSince(part.truncations()) >= part.end()
+            && edits.firstOffset() <= part.offset()
+        ? null
+        : Excuse.PART_EDITED;
+  }
+
+  private void count(@Nullable Excuse excuse) {
+    if (excuse == null) {
+      run.checks().complete(Check.MIRRORED_PART);
+    } else {
+      run.checks().excuse(excuse);
     }
   }
 

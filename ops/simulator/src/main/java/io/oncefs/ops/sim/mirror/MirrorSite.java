@@ -1,14 +1,14 @@
 package io.oncefs.ops.sim.mirror;
 
 import io.oncefs.ops.sim.actor.ActorWorkload;
-import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.actor.PromotedCopy;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.nemesis.Nemesis;
 import io.oncefs.protocol.mirror.SiteLocalPaths;
 import io.oncefs.runtime.FaultHandler;
 import java.util.SplittableRandom;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,9 +87,9 @@ public final class MirrorSite {
   /**
    * Completes the promotion after the last fault, and checks the result.
    *
-   * @param failOver continues the applications with a client of the copy, and the copy's path
+   * @param failOver continues the applications on the copy
    */
-  public void finish(BiConsumer<SimClient, String> failOver) {
+  public void finish(Consumer<PromotedCopy> failOver) {
     if (sites != null) {
       sites.finish();
     }
@@ -100,14 +100,12 @@ public final class MirrorSite {
     mirror.awaitPromotion();
     steady.stop();
     mirror.check();
-    // A forced promotion sets an incomplete file aside, so a consumer rightly misses that input. A
-    // stray byte rightly stops it too.
-    if (!mirror.hasStrayAppendBelow("/consume/")
-        && new SiteTree(target, ROOT)
-            .files("/" + SiteLocalPaths.DIVERGED).stream()
-                .noneMatch(each -> each.path().contains("/consume/"))) {
-      failOver.accept(mirror.operator, ROOT);
-    }
+    failOver.accept(
+        new PromotedCopy(
+            mirror.operator,
+            ROOT,
+            new SiteTree(target, ROOT)
+                .files("/" + SiteLocalPaths.DIVERGED).stream().map(SiteTree.File::path).toList()));
     local.finish();
     target.masters.forEach(each -> each.brokenInvariants().forEach(run::anomaly));
     target.allNodes().forEach(SimNode::kill);

@@ -6,9 +6,12 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.WriterId;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.IdempotencyRecord;
@@ -94,8 +97,18 @@ final class ResumedWriters {
                               == Failure.Kind.RECORD_TRIMMED),
               what)
           && i < copied) {
+        run.checks().excuse(Excuse.RECORD_TRIMMED);
+        if (oracle
+                .targetCluster
+                .read(rows -> new FileTree(rows).existing(copy.row().id()))
+                .edits()
+                .firstOffset()
+            <= record.offset()) {
+          run.anomaly(record + " is said to be trimmed, but is still in " + copy);
+        }
         continue;
       }
+      run.checks().complete(Check.REPEATED_RECORD);
       Appended result = run.await(sent, what);
       oracle.hitIf(
           true, i < copied ? CoverageProbe.MIRROR_DUPLICATE : CoverageProbe.MIRROR_RESUMED);

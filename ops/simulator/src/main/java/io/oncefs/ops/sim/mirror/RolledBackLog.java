@@ -12,6 +12,7 @@ import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
@@ -145,6 +146,7 @@ final class RolledBackLog extends Script {
                       : found.toString();
                 }),
             "an answer about " + record);
+    run.checks().completeUnless(call.isCompletedExceptionally(), Excuse.RECORD_TRIMMED);
     if (!wrong.isEmpty()) {
       run.anomaly(at + " answers " + wrong + " about " + record);
     }

@@ -12,6 +12,7 @@ import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -155,6 +156,8 @@ public final class RestoreWorkload extends ActorWorkload {
       salvage.awaitSalvage(client);
       run.await(early, "an append during the salvage");
       salvage.verify(client, archive != null);
+    } else {
+      checks().excuse(Excuse.SALVAGE_AT_OLD_LEVEL);
     }
     if (discards) {
       confirm(client, true);

@@ -21,6 +21,7 @@ import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.tier.SalvageLoad.Acknowledged;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
@@ -190,9 +191,7 @@ final class SalvageWorkload extends ActorWorkload {
    * @param held whether the deletions of the lost masters had to wait for an archive
    */
   void verify(SimClient client, boolean held) {
-    if (application == null) {
-      return;
-    }
+    Objects.requireNonNull(application, "the load has not begun");
     if (application.isUp()) {
       run.stepFor(SimClient.REQUEST_NANOS + 5 * SECOND, "the last appends to end");
     }
@@ -205,7 +204,14 @@ final class SalvageWorkload extends ActorWorkload {
     if (lost != null) {
       run.anomaly(lost);
     }
+    FileId edited = load.files.get(SalvageLoad.FILES - 1);
+    for (Acknowledged each : load.acknowledged) {
+      checks()
+          .completeUnless(
+              each.cut() || (!held && each.file().equals(edited)), Excuse.RECORD_MAY_BE_FREED);
+    }
     verifyTransactions(client);
+    checks().completeUnless(endedEarly, Excuse.SALVAGE_ENDED_EARLY);
     if (!endedEarly) {
       load.files.subList(0, SalvageLoad.PLAIN_FILES).forEach(each -> resume(client, each));
     }

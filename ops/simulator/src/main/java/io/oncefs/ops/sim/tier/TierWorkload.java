@@ -14,6 +14,7 @@ import io.oncefs.ops.sim.cluster.SimBucket.BucketFault;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
@@ -303,6 +304,7 @@ public final class TierWorkload extends ActorWorkload {
             reader.read(0, content.length, content.length).exceptionally(failed -> List.of()),
             UNREAD_FILE + " to be read");
     cluster.bucket.setFaults(Set.of(), 0);
+    checks().completeUnless(read.isEmpty(), Excuse.READ_FAILED);
     if (read.isEmpty()
         ? !cluster.bucket.hasReadBadlySince(beganNanos)
         : !read.equals(List.of(Slice.of(content)))) {

@@ -5,6 +5,7 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
@@ -13,6 +14,7 @@ import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.cluster.SimVersions;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.SetModified;
@@ -179,6 +181,7 @@ public final class UpgradeWorkload extends ActorWorkload {
               "an answer to the raise");
       run.stepFor(cluster.scheduler.random().nextLong(SECOND), "heartbeats");
     }
+    checks().completeUnless(!raised, Excuse.UPGRADE_BLOCKED);
     // A lost store that is not forgotten yet keeps the level down.
     if (!raised && !cluster.hasLostDisks()) {
       run.anomaly("the feature level cannot be raised although every server is upgraded");
@@ -188,7 +191,8 @@ public final class UpgradeWorkload extends ActorWorkload {
   @Override
   public void settle(SimClient client) {
     seal(client, FILE);
-    if (!cluster.hasLostDisks()) {
+    // The level is lower only if the upgrade was excused.
+    if (cluster.read(Counters::level).includes(FeatureLevel.V4)) {
       requireStableModificationTime(client);
     }
   }

@@ -9,12 +9,16 @@ import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.ops.sim.Campaign;
 import io.oncefs.ops.sim.SimulationPlan;
 import io.oncefs.ops.sim.Workload;
+import io.oncefs.ops.sim.coverage.Check;
+import io.oncefs.ops.sim.coverage.CheckCounts;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.nemesis.FaultMix;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +27,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code sim}. */
 @Command(
@@ -35,7 +41,8 @@ import picocli.CommandLine.Option;
             + " checks every invariant of the append protocol after each step. The summary shows"
             + " how often each rare branch of the protocol was reached. Exits with 0 only if all"
             + " runs passed. With 1,000 or more seeds over all workloads and faults, every rare"
-            + " branch must also be reached.",
+            + " branch must also be reached. The summary also shows how often each check was"
+            + " completed and excused. Without --faults, no check may be excused too often.",
     footer = {
       "oncefs sim --seeds 100",
       "oncefs sim --workload swarm --seeds 100",
@@ -50,6 +57,8 @@ public final class SimCommand implements Callable<Integer> {
 
   private static final int OPERATIONS = 1_000;
   private static final int SWARM_OPERATIONS = 30;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private OutputOptions options = new OutputOptions();
 
@@ -75,6 +84,11 @@ public final class SimCommand implements Callable<Integer> {
       defaultValue = "1",
       description = "The first seed. Default: ${DEFAULT-VALUE}.")
   private long seed;
+
+  @Option(
+      names = "--fresh-seed",
+      description = "Start at a random seed instead of --seed, and print it.")
+  private boolean freshSeed;
 
   @Option(
       names = "--seeds",
@@ -117,7 +131,8 @@ public final class SimCommand implements Callable<Integer> {
       description = "Runs to execute in parallel. Default: ${DEFAULT-VALUE}.")
   private int threads;
 
-  private final Clock clock = new RealHost(new HaltOnFault()).clock();
+  private final RealHost host = new RealHost(new HaltOnFault());
+  private final Clock clock = host.clock();
   private long startNanos;
   private long lastProgressNanos;
 
@@ -132,6 +147,9 @@ public final class SimCommand implements Callable<Integer> {
     RangeCheck.check("--operations", operations(), 1, Integer.MAX_VALUE);
     RangeCheck.check("--failures", failures, 1, Long.MAX_VALUE);
     RangeCheck.check("--threads", threads, 1, Integer.MAX_VALUE);
+    if (freshSeed) {
+      drawSeed();
+    }
     if (log) {
       DaemonLogging.show();
     } else {
@@ -149,6 +167,15 @@ public final class SimCommand implements Callable<Integer> {
     campaign.run(seed, seeds, twice, failures);
     print(campaign, (clock.nanos() - start) / SECOND);
     return exitCode(campaign).number();
+  }
+
+  /** Prints the seed at once, so that a campaign that hangs or is killed can be repeated. */
+  private void drawSeed() throws CommandFailure {
+    if (spec.commandLine().getParseResult().hasMatchedOption("--seed")) {
+      throw new CommandFailure(ExitCode.USAGE, "give either --seed or --fresh-seed");
+    }
+    seed = host.entropy().nextInt(Integer.MAX_VALUE);
+    options.say("starting at seed " + seed + "; to repeat this campaign, use --seed " + seed);
   }
 
   private int operations() {
@@ -174,7 +201,7 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private ExitCode exitCode(Campaign campaign) {
+  ExitCode exitCode(Campaign campaign) {
     campaign
         .nondeterministicSeeds()
         .forEach(each -> options.say("seed " + each + " is not deterministic: two runs differed"));
@@ -186,8 +213,21 @@ public final class SimCommand implements Callable<Integer> {
         options.say("never reached: " + name(each) + ", " + each.description());
         allReached = false;
       }
+      for (Check each : Check.values()) {
+        if (workload == Workload.SWARM && campaign.checks().completed(each) == 0) {
+          options.say("never completed: " + name(each) + ", " + each.description());
+          allReached = false;
+        }
+      }
     }
-    return campaign.failures() == 0 && campaign.nondeterministicSeeds().isEmpty() && allReached
+    // The bounds assume a variety of faults. A single mix can rightly provoke an excuse in each
+    // run.
+    List<String> exceeded = faults == null ? campaign.checks().exceededBounds() : List.of();
+    exceeded.forEach(each -> options.say("excused too often: " + each));
+    return campaign.failures() == 0
+            && campaign.nondeterministicSeeds().isEmpty()
+            && allReached
+            && exceeded.isEmpty()
         ? ExitCode.OK
         : ExitCode.FAILED;
   }
@@ -212,6 +252,14 @@ public final class SimCommand implements Callable<Integer> {
     for (CoverageProbe each : CoverageProbe.values()) {
       grid.row(name(each), campaign.probeHits().getOrDefault(each, 0L), each.description());
     }
+    CheckCounts checks = campaign.checks();
+    for (Check check : Check.values()) {
+      grid.row("completed-" + name(check), checks.completed(check), check.description());
+      for (Excuse each : CheckCounts.excusesOf(check)) {
+        grid.row("excused-" + name(each), checks.excused(each), each.description());
+      }
+    }
+    grid.row("first-seed", seed, null);
     options.output().print(grid);
     options.say(summary(campaign, seconds));
   }

@@ -1,0 +1,120 @@
+package io.oncefs.ops.sim.coverage;
+
+/**
+ * Names a reason for which a {@link Check} is not completed, and bounds how often that may happen.
+ * Each description ends with what is checked instead.
+ */
+public enum Excuse {
+  READ_FAILED(Check.READ, 50, "a read failed; a fault or an edit must explain that"),
+  UNDELETE_FAILED(Check.UNDELETED_FILE, 50, "a call failed; the run must have had faults"),
+  UNDELETE_INTERRUPTED(
+      Check.UNDELETED_FILE, 75, "the client was restarted; the run must have had faults"),
+  REPLICA_LOST_BATCHES(
+      Check.REPLICA_BYTES,
+      10,
+      "a fault removed batches of the replica; the chunk must have another one"),
+  NO_REPLICATED_CHUNK(
+      Check.VANISHED_REPLICA,
+      50,
+      "no chunk has two replicas; every sealed chunk must be in a tier or a code"),
+  GARBAGE_ON_LOST_DISK(
+      Check.GARBAGE_DROPPED,
+      50,
+      "replicas on a lost disk remain; those on all other disks must be dropped"),
+  APPEND_IN_DOUBT(
+      Check.EDITED_APPEND,
+      25,
+      "the outcome is unknown; a timeout or a freed chunk must explain that"),
+  CURSOR_EXPIRED(
+      Check.FEED_PAGE,
+      25,
+      "a small feed or a restore ended the cursor; a new listing must match the model"),
+  WAITED_FOR_WRITER_TABLE(
+      Check.QUIET_USER, 25, "an admitted append waited too long; no record may be lost or doubled"),
+  UPGRADE_BLOCKED(Check.UPGRADE, 50, "the level cannot be raised; a disk must have been lost"),
+  SALVAGE_AT_OLD_LEVEL(
+      Check.SALVAGE,
+      25,
+      "the level is too low for a salvage; the files of the backup must be intact"),
+  SALVAGE_ENDED_EARLY(
+      Check.SALVAGE,
+      50,
+      "the operator stopped waiting; each record must be in place or in /lost+found"),
+  RECORD_MAY_BE_FREED(
+      Check.SALVAGED_RECORD,
+      50,
+      "a truncation may have freed the record; the records of all other files must be found"),
+  PART_LEFT_TREE(
+      Check.MIRRORED_PART,
+      50,
+      "its file has been outside the tree; a copy may have only its source's bytes"),
+  PART_EDITED(
+      Check.MIRRORED_PART,
+      75,
+      "the part was trimmed or cut off; a copy may have only its source's bytes"),
+  PART_INCOMPLETE(
+      Check.MIRRORED_PART,
+      25,
+      "the promotion was forced; the copy must have been unreadable until then"),
+  STATUS_AFTER_TIMEOUT(
+      Check.MIRROR_STATUS,
+      25,
+      "a request had timed out; the status must be right at the next heartbeat"),
+  LOG_NOT_COPIED(
+      Check.MIRRORED_LOG, 25, "the copy lacks the log; the promotion must have been early"),
+  RECORD_TRIMMED(
+      Check.REPEATED_RECORD,
+      75,
+      "the result was dropped with its chunk; the repeat must be refused as trimmed"),
+  CONSUMER_AT_OLD_LEVEL(
+      Check.CONSUMER_OUTPUT, 25, "the level is too low for consumers; opening one must be refused"),
+  MIRROR_AT_OLD_LEVEL(
+      Check.CONSUMER_FAILOVER,
+      65,
+      "the mirror began below level 9; the copied outputs must agree, without duplicates"),
+  CURSOR_NOT_COPIED(
+      Check.CONSUMER_FAILOVER,
+      25,
+      "the cursor was trimmed before it was copied; the consumer must refuse to start, and the"
+          + " outputs must agree"),
+  INPUT_SET_ASIDE(
+      Check.CONSUMER_FAILOVER,
+      25,
+      "a forced promotion set an input aside; the consumer must copy all other inputs"),
+  INPUT_HIDDEN(
+      Check.CONSUMED_FILE,
+      10,
+      "a trimmed copy still has its hidden name; the consumer must ignore its records"),
+  INPUT_NEVER_LISTED(
+      Check.CONSUMED_FILE,
+      25,
+      "the input came and went between two listings; none of its records may be copied"),
+  INPUT_EDITED_AND_DELETED(
+      Check.CONSUMED_FILE,
+      25,
+      "the input was cut or trimmed, and deleted; none of its records may be copied twice");
+
+  private final Check check;
+  private final int percentMax;
+  private final String description;
+
+  Excuse(Check check, int percentMax, String description) {
+    this.check = check;
+    this.percentMax = percentMax;
+    this.description = description;
+  }
+
+  public Check check() {
+    return check;
+  }
+
+  /** Returns the largest share of its check's cases that it may excuse in a campaign. */
+  public int percentMax() {
+    return percentMax;
+  }
+
+  /** Returns the description for reports. */
+  public String description() {
+    return description;
+  }
+}

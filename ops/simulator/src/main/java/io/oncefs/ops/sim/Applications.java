@@ -1,8 +1,11 @@
 package io.oncefs.ops.sim;
 
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.actor.Disruption;
 import io.oncefs.ops.sim.actor.PromotedCopy;
+import io.oncefs.ops.sim.actor.SwitchableWorkload;
 import io.oncefs.ops.sim.bank.BankWorkload;
+import io.oncefs.ops.sim.cluster.SimArchive;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.consume.ConsumerWorkload;
@@ -10,10 +13,14 @@ import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.edit.FeedWorkload;
 import io.oncefs.ops.sim.flood.FloodWorkload;
+import io.oncefs.ops.sim.mirror.LiveSwitchover;
+import io.oncefs.ops.sim.nemesis.Nemesis;
 import io.oncefs.ops.sim.shared.SharedWriterWorkload;
+import io.oncefs.ops.sim.tier.LiveRestore;
 import io.oncefs.ops.sim.tier.RestoreWorkload;
 import io.oncefs.ops.sim.tier.TierWorkload;
 import io.oncefs.ops.sim.upgrade.UpgradeWorkload;
+import io.oncefs.runtime.FaultHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -81,6 +88,31 @@ final class Applications {
 
   void setUp(SimClient client) {
     all.forEach(each -> each.setUp(client));
+  }
+
+  /** Adds a restore under all workloads; see {@link LiveRestore}. */
+  Disruption addRestore(
+      SimClient client, ActorWorkload.Run run, Nemesis nemesis, @Nullable SimArchive archive) {
+    if (consumers != null) {
+      consumers.startConsumer(client);
+    }
+    return add(new LiveRestore(client.cluster, run, nemesis, archive, List.copyOf(all)));
+  }
+
+  /** Adds a switchover of one of the workloads that can follow it. */
+  Disruption addSwitchover(SimCluster second, ActorWorkload.Run run, FaultHandler faults) {
+    List<SwitchableWorkload> candidates =
+        all.stream()
+            .filter(SwitchableWorkload.class::isInstance)
+            .map(SwitchableWorkload.class::cast)
+            .toList();
+    SwitchableWorkload chosen =
+        candidates.get(second.scheduler.random().nextInt(candidates.size()));
+    return add(new LiveSwitchover(chosen, second, run, faults));
+  }
+
+  void allowAttempts(int attempts) {
+    all.forEach(each -> each.allowAttempts(attempts));
   }
 
   /** See {@link ActorWorkload#addActors}. */

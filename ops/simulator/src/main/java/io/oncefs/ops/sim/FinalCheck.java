@@ -30,6 +30,9 @@ import java.util.concurrent.CompletableFuture;
 final class FinalCheck {
   private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
+  /** The operator waits this long for a repair before adding a chunkserver. */
+  private static final long REMEDY_AFTER_NANOS = 120 * CHECK_INTERVAL_NANOS;
+
   private final Simulation run;
   private final SimCluster cluster;
   private final List<Simulation.Target> targets;
@@ -154,10 +157,20 @@ final class FinalCheck {
           "the last scratch files to be deleted");
     }
     List<String> pending = new ArrayList<>(List.of("the first check"));
+    long remedyNanos = cluster.scheduler.nowNanos() + REMEDY_AFTER_NANOS;
     try {
       run.stepWhile(
-          () -> !isQuiescent(pending),
+          () -> !isQuiescent(pending) && cluster.scheduler.nowNanos() < remedyNanos,
           Simulation.WAIT_NANOS_MAX,
+          "repairs");
+      boolean blocked = !pending.isEmpty() && QuiescenceCheck.needsAnotherServer(cluster);
+      run.checks().completeUnless(blocked, Excuse.DIFFERING_REPLICA_KEPT);
+      if (blocked) {
+        cluster.addServer().start();
+      }
+      run.stepWhile(
+          () -> !isQuiescent(pending),
+          Simulation.WAIT_NANOS_MAX - REMEDY_AFTER_NANOS,
           "the cluster to become quiescent");
     } catch (Simulation.StuckException stuck) {
       pending.forEach(run::anomaly);

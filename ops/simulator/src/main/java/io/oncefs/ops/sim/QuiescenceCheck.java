@@ -14,6 +14,7 @@ import io.oncefs.master.core.snapshots.SnapshotProgress;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.row.ChunkRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
@@ -105,6 +106,27 @@ final class QuiescenceCheck {
       }
     }
     return wrong;
+  }
+
+  /**
+   * Returns whether a restored chunk lacks a replica, and each server that could take it keeps a
+   * differing one.
+   */
+  static boolean needsAnotherServer(SimCluster cluster) {
+    return cluster.read(
+        rows ->
+            Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), UNLIMITED).stream()
+                .anyMatch(row -> needsAnotherServer(cluster, new ChunkIndex(rows), row)));
+  }
+
+  private static boolean needsAnotherServer(SimCluster cluster, ChunkIndex index, ChunkRow row) {
+    ChunkRow.Decision decision = row.decision();
+    FileRow owner = index.owner(row);
+    return decision != null
+        && owner != null
+        && index.isRestored(row.id())
+        && decision.valid().size() < owner.options().replication()
+        && cluster.servers.stream().allMatch(each -> each.isUp() && each.replica(row.id()) != null);
   }
 
   /** Lists the replicas on a server that the masters do not know. */

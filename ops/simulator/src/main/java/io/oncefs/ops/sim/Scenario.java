@@ -75,7 +75,7 @@ record Scenario(
   private static Scenario drawn(long seed, SimulationPlan plan) {
     SplittableRandom random = new SplittableRandom(seed).split();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
-    for (Feature each : Feature.values()) {
+    for (Feature each : EnumSet.range(Feature.APPENDS, Feature.FLOOD)) {
       // A separate draw leaves the other seeds as they are, and with them the mutants they kill.
       SplittableRandom draw =
           switch (each) {
@@ -87,6 +87,7 @@ record Scenario(
         features.add(each);
       }
     }
+    drawDisruption(new SplittableRandom(~seed).split().split(), features);
     // Sparse appends would keep the other features running for many minutes.
     Workload appends =
         pick(
@@ -107,6 +108,34 @@ record Scenario(
         servers,
         racks,
         Workload.SWARM.faultGapNanos(faults.size(), isHarsh(seed)));
+  }
+
+  /**
+   * Adds at most one restore or switchover in the middle of the run. Both need level 9, and the
+   * simulated masters can be restored only once.
+   */
+  private static void drawDisruption(SplittableRandom random, Set<Feature> features) {
+    if (features.contains(Feature.UPGRADE) || features.contains(Feature.RESTORE)) {
+      return;
+    }
+
+    if (features.contains(Feature.MIRROR)) {
+      if (random.nextDouble() < Feature.SWITCHOVER.chance) {
+        // It takes the place of the mirror. Only the first cluster can have tiers.
+        features.removeAll(Set.of(Feature.MIRROR, Feature.TIERS, Feature.CODES));
+        features.add(Feature.SWITCHOVER);
+        features.add(
+            pick(random, List.of(Feature.BANK, Feature.CONSUMERS, Feature.SHARED_WRITERS)));
+      }
+    } else if (random.nextDouble() < Feature.SURVIVOR_RESTORE.chance) {
+      features.add(Feature.SURVIVOR_RESTORE);
+    } else if (random.nextDouble() < Feature.ARCHIVE_RESTORE.chance) {
+      // The model of the edited files cannot take entries back.
+      features.removeAll(Feature.EDITING);
+      features.removeAll(Set.of(Feature.USERS, Feature.FEEDS));
+      features.addAll(
+          Set.of(Feature.ARCHIVE_RESTORE, Feature.ARCHIVE, Feature.BANK, Feature.CONSUMERS));
+    }
   }
 
   /** Leaves out only the combinations that can destroy the last good copy. */

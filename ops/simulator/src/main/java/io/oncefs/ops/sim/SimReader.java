@@ -7,6 +7,7 @@ import io.oncefs.common.Slice;
 import io.oncefs.ops.history.Observation;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.coverage.Check;
+import io.oncefs.ops.sim.coverage.Excuse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,7 +45,7 @@ public final class SimReader {
             1 + run.cluster().scheduler.random().nextLong(2 * run.workload().readGapNanos()),
             () -> {
               if (myIncarnation == incarnation && client.isUp() && !run.isOver()) {
-                if (inFlight < IN_FLIGHT_MAX) {
+                if (inFlight < IN_FLIGHT_MAX && !run.skipsOperation()) {
                   inFlight++;
                   observe(targets.get(run.cluster().scheduler.random().nextInt(targets.size())));
                 }
@@ -61,7 +62,12 @@ public final class SimReader {
             .handle(
                 (bytes, failed) -> {
                   inFlight -= myIncarnation == incarnation ? 1 : 0;
-                  if (failed == null && myIncarnation == incarnation) {
+                  if (failed == null && run.cluster().rollback.mayAffect(invoked)) {
+                    run.checks().excuse(Excuse.READ_DURING_SALVAGE);
+                    run.expectInFile(
+                        new SimTailer.Piece(
+                            target.path(), 0, bytes.length, Slice.of(bytes).crc32c()));
+                  } else if (failed == null && myIncarnation == incarnation) {
                     run.checks().complete(Check.READ);
                     run.history()
                         .read(

@@ -61,8 +61,12 @@ final class SimScratch {
             1 + random.nextLong(2 * GAP_NANOS),
             () -> {
               if (myIncarnation == incarnation && client.isUp() && !run.isOver()) {
-                files++;
-                create(prefix + files, myIncarnation);
+                if (run.skipsOperation()) {
+                  next(myIncarnation);
+                } else {
+                  files++;
+                  create(prefix + files, myIncarnation);
+                }
               }
             });
   }

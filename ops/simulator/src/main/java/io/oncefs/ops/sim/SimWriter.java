@@ -132,6 +132,10 @@ final class SimWriter {
         return;
       }
     }
+    if (inFlight == 0 && run.isDisrupted()) {
+      // No outcome will wake it, and the run will allow further appends.
+      proceedAfter(IDLE_NANOS);
+    }
   }
 
   /** Appends at a steady pace until the session or the run ends. */

@@ -5,6 +5,7 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.actor.Disruption;
 import io.oncefs.ops.sim.cluster.SimArchive;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
@@ -21,8 +22,10 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.runtime.FaultHandler;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -44,6 +47,15 @@ public final class Simulation implements ActorWorkload.Run {
    * clock.
    */
   private static final long EXPIRY_NANOS = 12 * SECOND;
+
+  /** The time between two steps of a disruption. */
+  private static final long DISRUPTION_STEP_NANOS = SECOND / 5;
+
+  /** The applications run at full speed for this long after each transition of a disruption. */
+  private static final long BURST_NANOS = SECOND * 3 / 5;
+
+  /** The faults end if they keep a disruption from completing for this long. */
+  private static final long DISRUPTION_FAULTS_NANOS_MAX = 30 * SECOND;
 
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int MIRROR_SERVERS = 4;
@@ -68,9 +80,14 @@ public final class Simulation implements ActorWorkload.Run {
   private final Nemesis nemesis;
   private final FaultHandler faults;
 
+  /** The nemesis of each cluster that has faults, beginning with the first cluster. */
+  private final Map<SimCluster, Nemesis> nemeses = new LinkedHashMap<>();
+
   private @Nullable MirrorSite mirror;
+  private @Nullable Disruption disruption;
   private int operationsLeft;
   private int writerNumbers = 1_000;
+  private long burstEndNanos;
   private long events;
   private long failedReads;
   private long trace;
@@ -90,6 +107,7 @@ public final class Simulation implements ActorWorkload.Run {
     cluster.smallQueues = scenario.has(Feature.FLOOD);
     cluster.archive = scenario.has(Feature.ARCHIVE) ? new SimArchive(cluster) : null;
     this.nemesis = new Nemesis(cluster, scenario.faults(), scenario.faultGapNanos());
+    nemeses.put(cluster, nemesis);
     this.applications = new Applications(scenario, plan.operations(), cluster, this);
   }
 
@@ -98,21 +116,17 @@ public final class Simulation implements ActorWorkload.Run {
     try {
       cluster.start();
       setUp();
-      nemesis.begin();
+      if (disruption != null) {
+        runThrough(disruption);
+      } else {
+        nemesis.begin();
+      }
       if (mirror != null) {
         mirror.begin();
       }
       stepWhile(() -> !hasEnded(), WAIT_NANOS_MAX * 4, "the appends to be submitted");
       stepFor(applications.furtherFaultNanos(), "further faults");
-      long faultsEnd = Math.max(nemesis.stop(), cluster.scheduler.nowNanos());
-      faultsEnd = mirror == null ? faultsEnd : Math.max(faultsEnd, mirror.nemesis.stop());
-      long settled = faultsEnd + (applications.isEmpty() ? SimulationPlan.SETTLE_NANOS : 0);
-      stepWhile(
-          () -> cluster.scheduler.nowNanos() < settled, WAIT_NANOS_MAX, "the cluster to settle");
-      restoreAdminState(cluster, nemesis);
-      if (mirror != null) {
-        restoreAdminState(mirror.target, mirror.nemesis);
-      }
+      stopFaults();
       if (applications.isEmpty()) {
         // The first round opens a tail, because writers age only while a chunk has a primary.
         appendAgain();
@@ -131,10 +145,7 @@ public final class Simulation implements ActorWorkload.Run {
       }
       if (anomalies.isEmpty()) {
         // An admin fault may have outlasted the first attempt to undo it.
-        restoreAdminState(cluster, nemesis);
-        if (mirror != null) {
-          restoreAdminState(mirror.target, mirror.nemesis);
-        }
+        nemeses.forEach(this::restoreAdminState);
         new FinalCheck(this, targets, scratches, tailed, applications).run();
       }
     } catch (RuntimeException | Error failed) {
@@ -155,6 +166,62 @@ public final class Simulation implements ActorWorkload.Run {
         checks,
         events,
         trace);
+  }
+
+  private void stopFaults() {
+    long faultsEnd =
+        nemeses.values().stream()
+            .mapToLong(Nemesis::stop)
+            .reduce(cluster.scheduler.nowNanos(), Math::max);
+    long settled = faultsEnd + (applications.isEmpty() ? SimulationPlan.SETTLE_NANOS : 0);
+    stepWhile(
+        () -> cluster.scheduler.nowNanos() < settled, WAIT_NANOS_MAX, "the cluster to settle");
+    nemeses.forEach(this::restoreAdminState);
+  }
+
+  /** Starts the faults, and runs the applications until a disruption is complete. */
+  private void runThrough(Disruption procedure) {
+    nemeses.values().forEach(Nemesis::begin);
+    burstEndNanos = cluster.scheduler.nowNanos() + BURST_NANOS;
+    advance(procedure, DISRUPTION_FAULTS_NANOS_MAX);
+    checks.completeUnless(
+        !procedure.isComplete(),
+        scenario.has(Feature.SWITCHOVER)
+            ? Excuse.SWITCHOVER_OUTLASTED_FAULTS
+            : Excuse.RESTORE_OUTLASTED_FAULTS);
+    if (!procedure.isComplete() && anomalies.isEmpty()) {
+      stopFaults();
+      advance(procedure, WAIT_NANOS_MAX);
+    }
+    if (!procedure.isComplete() && anomalies.isEmpty()) {
+      throw new StuckException("timed out although the faults have ended: " + procedure.describe());
+    }
+  }
+
+  /**
+   * Each state of a disruption begins with a burst of operations. Single ones follow, so that a
+   * long wait stays cheap.
+   */
+  private void advance(Disruption procedure, long nanosMax) {
+    long end = cluster.scheduler.nowNanos() + nanosMax;
+    for (int step = 0;
+        anomalies.isEmpty() && !procedure.isComplete() && cluster.scheduler.nowNanos() < end;
+        step++) {
+      stepFor(DISRUPTION_STEP_NANOS, "the next step of a disruption");
+      if (procedure.advance()) {
+        burstEndNanos = cluster.scheduler.nowNanos() + BURST_NANOS;
+        allowOperations(1 + plan.operations() / 3);
+      } else if (step % 5 == 0) {
+        allowOperations(1);
+      }
+    }
+  }
+
+  private void allowOperations(int operations) {
+    applications.allowAttempts(operations);
+    if (scenario.has(Feature.APPENDS)) {
+      operationsLeft = Math.max(operationsLeft, operations);
+    }
   }
 
   private void restoreAdminState(SimCluster disturbed, Nemesis by) {
@@ -217,6 +284,15 @@ public final class Simulation implements ActorWorkload.Run {
     applications.setUp(first);
     if (scenario.has(Feature.MIRROR)) {
       startMirror();
+    } else if (scenario.has(Feature.SWITCHOVER)) {
+      disruption = applications.addSwitchover(addSecondCluster(), this, faults);
+    } else if (scenario.has(Feature.SURVIVOR_RESTORE)) {
+      disruption = applications.addRestore(first, this, nemesis, null);
+    } else if (scenario.has(Feature.ARCHIVE_RESTORE)) {
+      disruption = applications.addRestore(first, this, nemesis, cluster.archive);
+    }
+    if (disruption != null) {
+      disruption.setUp(first);
     }
     if (!scenario.has(Feature.APPENDS)) {
       IntStream.range(0, workload().clients).forEach(this::addActorsOnly);
@@ -230,7 +306,7 @@ public final class Simulation implements ActorWorkload.Run {
     staleReadProbe.schedule(clients);
   }
 
-  private void startMirror() {
+  private SimCluster addSecondCluster() {
     SimCluster second =
         new SimCluster(
             cluster.scheduler,
@@ -239,7 +315,13 @@ public final class Simulation implements ActorWorkload.Run {
             MIRROR_SERVERS,
             scenario.faults(),
             faults);
-    Nemesis secondNemesis = new Nemesis(second, scenario.faults(), scenario.faultGapNanos());
+    nemeses.put(second, new Nemesis(second, scenario.faults(), scenario.faultGapNanos()));
+    return second;
+  }
+
+  private void startMirror() {
+    SimCluster second = addSecondCluster();
+    Nemesis secondNemesis = Objects.requireNonNull(nemeses.get(second));
     String root = plan.workload() == Workload.BANK_MIRROR ? "/bank" : "/";
     mirror = new MirrorSite(cluster, root, second, secondNemesis, this, faults);
     mirror.start();
@@ -356,19 +438,33 @@ public final class Simulation implements ActorWorkload.Run {
   }
 
   boolean isOver() {
-    return operationsLeft == 0;
+    return operationsLeft == 0 && !isDisrupted();
+  }
+
+  @Override
+  public boolean skipsOperation() {
+    return isDisrupted()
+        && cluster.scheduler.nowNanos() > burstEndNanos
+        && cluster.scheduler.random().nextInt(20) > 0;
+  }
+
+  @Override
+  public boolean isDisrupted() {
+    return disruption != null && !disruption.isComplete();
   }
 
   @Override
   public boolean hasEnded() {
-    return operationsLeft == 0 && !applications.hasAttemptsLeft();
+    return isOver() && !applications.hasAttemptsLeft();
   }
 
   @Override
   public boolean hadFaults() {
     return !nemesis.injected().isEmpty()
         || cluster.bucket.hadFaults()
-        || scenario.has(Feature.UPGRADE);
+        || scenario.has(Feature.UPGRADE)
+        || scenario.has(Feature.SURVIVOR_RESTORE)
+        || cluster.rollback.hasHappened();
   }
 
   int freshWriterNumber() {
@@ -376,8 +472,13 @@ public final class Simulation implements ActorWorkload.Run {
   }
 
   void tailed(SimTailer.Piece piece) {
-    tailed.add(piece);
     checks.complete(Check.READ);
+    expectInFile(piece);
+  }
+
+  /** Has the final check compare these bytes with their file. */
+  void expectInFile(SimTailer.Piece piece) {
+    tailed.add(piece);
   }
 
   /** Checks the failure of a read that began at this time. */

@@ -2,7 +2,9 @@ package io.oncefs.ops.sim;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
@@ -28,6 +30,9 @@ final class StaleReadProbe {
 
   /** The directory is known to have left all names with a lower number. */
   private long name;
+
+  /** Whether {@link #name} has followed the rollback of the masters. */
+  private boolean rolledBack;
 
   private StaleReadProbe(Simulation run, FileId directory) {
     this.directory = directory;
@@ -65,8 +70,13 @@ final class StaleReadProbe {
   }
 
   private void step(SimClient client) {
-    if (!client.isUp()) {
+    if (!client.isUp() || run.skipsOperation()) {
       return;
+    }
+    if (!rolledBack && run.cluster().rollback.hasHappened()) {
+      rolledBack = true;
+      name =
+          numberOf(run.cluster().read(rows -> "/" + new FileTree(rows).existing(directory).name()));
     }
     if (random.nextBoolean()) {
       move(client, name);
@@ -77,6 +87,7 @@ final class StaleReadProbe {
 
   private void move(SimClient client, long from) {
     List<String> masters = run.cluster().masterAddresses;
+    long began = run.cluster().scheduler.nowNanos();
     RequestId request = new RequestId(MOVER, ++requests);
     client
         .masterCalls()
@@ -85,7 +96,11 @@ final class StaleReadProbe {
             new MasterRequest.Rename(request, path(from), path(from + 1), false),
             TIMEOUT_NANOS,
             CallListener.of(
-                reply -> name = isMoved(reply) ? Math.max(name, from + 1) : name,
+                reply ->
+                    name =
+                        isMoved(reply) && !run.cluster().rollback.cameAfter(began)
+                            ? Math.max(name, from + 1)
+                            : name,
                 (failure, detail) -> {}));
   }
 
@@ -97,15 +112,22 @@ final class StaleReadProbe {
   }
 
   private void lookUp(SimClient client, long atLeast) {
+    long began = run.cluster().scheduler.nowNanos();
     CompletableFuture<Void> unused =
         client
             .session()
             .ask(new MasterRequest.StatFile(directory), MasterReply.Status.class)
-            .thenAccept(found -> check(found.status().path(), atLeast));
+            .thenAccept(found -> check(found.status().path(), atLeast, began));
   }
 
-  private void check(String found, long atLeast) {
-    if (Long.parseLong(found.substring(PREFIX.length())) < atLeast) {
+  private static long numberOf(String path) {
+    return Long.parseLong(path.substring(PREFIX.length()));
+  }
+
+  private void check(String found, long atLeast, long beganNanos) {
+    boolean excused = numberOf(found) < atLeast && run.cluster().rollback.cameAfter(beganNanos);
+    run.checks().completeUnless(excused, Excuse.RENAME_ROLLED_BACK);
+    if (numberOf(found) < atLeast && !excused) {
       run.anomaly("a stale read: " + found + " was found after it had become " + path(atLeast));
     }
   }

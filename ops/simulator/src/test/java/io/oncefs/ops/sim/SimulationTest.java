@@ -3,6 +3,7 @@ package io.oncefs.ops.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -138,6 +139,19 @@ class SimulationTest {
   void theNextHeartbeatOfAMirrorClearsTheTimeoutOfItsSecondProcess() {
     SimulationPlan plan = new SimulationPlan(Workload.BANK_MIRROR, FaultMix.EVERYTHING, 80);
     assertEquals(List.of(), new Simulation(779, plan).run().anomalies());
+  }
+
+  @Test
+  void theSeedsOfTheSwarmIncludeEachRestoreAndASwitchover() {
+    Set<Feature> drawn = EnumSet.noneOf(Feature.class);
+    int seeds = SEEDS.get(SEEDS.size() - 1).all();
+    for (long seed = 1; seed <= seeds; seed++) {
+      drawn.addAll(Scenario.of(seed, new SimulationPlan(Workload.SWARM, null, 1)).features());
+    }
+
+    assertTrue(
+        drawn.containsAll(EnumSet.range(Feature.SURVIVOR_RESTORE, Feature.SWITCHOVER)),
+        drawn.toString());
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -42,11 +43,28 @@ public abstract class Actor {
     return false;
   }
 
+  /** Returns whether it pauses while its workload waits for further attempts. */
+  protected boolean needsAttempts() {
+    return true;
+  }
+
+  /** Returns the cluster that its client is connected to. */
+  protected final SimCluster site() {
+    return client.cluster;
+  }
+
   protected final void next() {
     busy = false;
     pause(
         () -> {
-          if (!workload.isOver()) {
+          if (workload.isOver()) {
+            return;
+          }
+          if (!workload.isActiveAt(site())
+              || workload.skipsOperation()
+              || (needsAttempts() && workload.awaitsAttempts())) {
+            next();
+          } else {
             busy = true;
             act();
           }

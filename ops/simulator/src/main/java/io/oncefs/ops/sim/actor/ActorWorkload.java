@@ -10,6 +10,7 @@ import io.oncefs.master.model.command.Outcome;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CheckCounts;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange.SetModified;
 import io.oncefs.protocol.MasterReply;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Actors that run beside the ordinary writers and readers, with checks of their own. */
 public abstract class ActorWorkload {
@@ -47,9 +50,20 @@ public abstract class ActorWorkload {
     /** Returns whether every workload of the run has attempted all its operations. */
     boolean hasEnded();
 
+    /** Returns whether a {@link Disruption} is incomplete, so that more operations will follow. */
+    boolean isDisrupted();
+
+    /**
+     * Draws whether an application leaves out its next operation. Most are left out while a
+     * disruption waits in one state, which keeps that wait cheap.
+     */
+    boolean skipsOperation();
+
     /** Returns whether any fault has been injected so far. */
     boolean hadFaults();
   }
+
+  private static final Logger LOG = LoggerFactory.getLogger(ActorWorkload.class);
 
   public final SimCluster cluster;
 
@@ -57,12 +71,14 @@ public abstract class ActorWorkload {
 
   private final List<Actor> allActors = new ArrayList<>();
   private final List<Runnable> finalChecks = new ArrayList<>();
+  private final boolean countsAttempts;
   private int attemptsLeft;
 
   protected ActorWorkload(SimCluster cluster, Run run, int attempts) {
     this.cluster = cluster;
     this.run = run;
     this.attemptsLeft = attempts;
+    this.countsAttempts = attempts > 0;
   }
 
   /** Creates the directories and files, before any fault. */
@@ -83,8 +99,8 @@ public abstract class ActorWorkload {
   public abstract void check(SimClient client);
 
   /**
-   * Notes that the checked cluster is being backed up. The returned action runs once the masters
-   * are restored from that backup.
+   * Notes that the cluster is being backed up. The returned action runs once the masters are
+   * restored from that backup.
    */
   public Runnable onBackup() {
     return () -> {};
@@ -116,12 +132,44 @@ public abstract class ActorWorkload {
    * operations.
    */
   public boolean isOver() {
-    return !hasAttemptsLeft();
+    return !hasAttemptsLeft() && !run.isDisrupted();
+  }
+
+  /** Lets the actors attempt at least so many more operations, unless they count none. */
+  public final void allowAttempts(int attempts) {
+    if (countsAttempts) {
+      attemptsLeft = Math.max(attemptsLeft, attempts);
+    }
+  }
+
+  /** See {@link Run#skipsOperation}. */
+  public final boolean skipsOperation() {
+    return run.skipsOperation();
+  }
+
+  /** Returns whether the actors must wait for {@link #allowAttempts}. */
+  final boolean awaitsAttempts() {
+    return countsAttempts && !hasAttemptsLeft();
+  }
+
+  /** Returns whether the actors at a site may begin operations. */
+  public boolean isActiveAt(SimCluster site) {
+    return true;
   }
 
   /** Returns whether an actor is still in the middle of something. */
   public final boolean isBusy() {
     return allActors.stream().anyMatch(Actor::isBusy);
+  }
+
+  /**
+   * Counts a wrong result that a known defect of the product explains.
+   *
+   * @param anomaly what the run must report once that defect is fixed
+   */
+  public final void excuseKnownDefect(Excuse defect, String anomaly) {
+    LOG.warn("{}: {}", defect, anomaly);
+    checks().excuse(defect);
   }
 
   public final CheckCounts checks() {
@@ -188,8 +236,12 @@ public abstract class ActorWorkload {
 
   /** Adds a listener for the entries of the masters' log. An exception in it is an anomaly. */
   protected final void observe(BiConsumer<Command, Outcome> listener) {
-    cluster.raft.observer =
-        cluster.raft.observer.andThen(
+    observe(cluster, listener);
+  }
+
+  protected final void observe(SimCluster site, BiConsumer<Command, Outcome> listener) {
+    site.raft.observer =
+        site.raft.observer.andThen(
             (command, outcome) -> run.guarded(() -> listener.accept(command, outcome)));
   }
 

@@ -16,6 +16,7 @@ final class Auditor extends BankActor {
 
   @Override
   protected void act() {
+    long began = now();
     int first = random.nextInt(BankWorkload.ACCOUNTS);
     int second = (first + 1 + random.nextInt(BankWorkload.ACCOUNTS - 1)) % BankWorkload.ACCOUNTS;
     measure(
@@ -24,18 +25,30 @@ final class Auditor extends BankActor {
             measure(
                 second,
                 secondLength -> {
-                  bank.atEnd(() -> compare(first, firstLength, second, secondLength));
+                  bank.atEnd(
+                      () ->
+                          compare(
+                              first,
+                              bank.surviving(first, firstLength, began),
+                              second,
+                              secondLength));
                   next();
                 }));
   }
 
   private void measure(int account, Consumer<Long> onLength) {
+    if (!bank.isActiveAt(site())) {
+      // The site has become a mirror, which may lag.
+      next();
+      return;
+    }
+    long began = now();
     long acknowledged = bank.acknowledgedLengths[account];
     then(
-        session().length(bank.accounts.get(account)),
+        session().length(bank.accounts(site()).get(account)),
         length -> {
           bank.require(
-              length >= acknowledged,
+              length >= bank.surviving(account, acknowledged, began),
               "account",
               account,
               "has",
@@ -43,7 +56,7 @@ final class Auditor extends BankActor {
               "of",
               acknowledged,
               "bytes");
-          bank.onSeen(account, length);
+          bank.onSeen(account, length, began);
           onLength.accept(length);
         },
         failure -> next());

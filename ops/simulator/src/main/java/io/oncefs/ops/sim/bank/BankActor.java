@@ -23,10 +23,11 @@ abstract class BankActor extends Actor {
   /** Sends a step of a transaction, and continues with its status. A failure ends the action. */
   final void step(
       Function<RequestId, MasterRequest.Change> step, Consumer<TransactionStatus> onStatus) {
+    long began = now();
     then(
         session().change(step, MasterReply.Transaction.class),
         reply -> {
-          bank.onReported(reply.status());
+          bank.onReported(site(), reply.status(), began);
           onStatus.accept(reply.status());
         },
         this::failed);

@@ -7,11 +7,15 @@ import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.master.model.command.RoundMember;
 import io.oncefs.ops.sim.actor.Actor;
-import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.actor.LostAndFound;
+import io.oncefs.ops.sim.actor.SwitchableWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionStatus;
@@ -19,12 +23,14 @@ import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
 import io.oncefs.protocol.file.FileOptions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,7 +39,7 @@ import java.util.stream.Stream;
  * Runs tellers, a coordinator, depositors and auditors on a few accounts. In the end every transfer
  * must be in both its accounts once or in neither, as its clients were told.
  */
-public final class BankWorkload extends ActorWorkload {
+public final class BankWorkload extends SwitchableWorkload {
 
   static final int ACCOUNTS = 3;
   static final FileOptions OPTIONS = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
@@ -43,16 +49,18 @@ public final class BankWorkload extends ActorWorkload {
   /** A third file of some transfers, which is truncated, finished and deleted under them. */
   static final String JOURNAL = ROOT + "/journal";
 
-  final List<FileId> accounts = new ArrayList<>();
+  /**
+   * The bank at one site, where files and transactions have their own ids.
+   *
+   * @param begun the transfer of each transaction, by id
+   */
+  private record Branch(List<FileId> accounts, Map<Long, Posting> begun, DecisionOracle oracle) {}
 
   /** Where the last acknowledged transfer of each account ends. */
   final long[] acknowledgedLengths = new long[ACCOUNTS];
 
-  private final DecisionOracle oracle = new DecisionOracle(this);
-  private final Set<Posting> committed = new HashSet<>();
-
-  /** The transfer of each transaction, by id. */
-  private final Map<Long, Posting> begun = new HashMap<>();
+  private final Map<SimCluster, Branch> branches = new HashMap<>();
+  private final Ledger ledger = new Ledger();
 
   /** The greatest length of each account that a reader has seen. */
   final long[] seenLengths = new long[ACCOUNTS];
@@ -60,31 +68,85 @@ public final class BankWorkload extends ActorWorkload {
   /** The offset of each posting in each account, once the run is over. */
   private final List<Map<Posting, Long>> offsets = new ArrayList<>();
 
+  /** Truncating an empty journal changes nothing. */
+  boolean journalHasBytes;
+
+  private LostAndFound lostAndFound = LostAndFound.EMPTY;
   private long deposits;
 
   /**
    * @param transfers how many the tellers attempt
    */
   public BankWorkload(SimCluster cluster, Run run, int transfers) {
-    super(cluster, run, transfers);
-    observe(this::logged);
+    super(cluster, run, transfers, ROOT);
+    addBranch(cluster);
   }
 
-  private void logged(Command command, Outcome outcome) {
-    if (!isOwn(command, outcome)) {
+  private Branch addBranch(SimCluster site) {
+    Branch branch = new Branch(new ArrayList<>(), new HashMap<>(), new DecisionOracle(this));
+    branches.put(site, branch);
+    observe(site, (command, outcome) -> logged(branch, command, outcome));
+    return branch;
+  }
+
+  private Branch branch(SimCluster site) {
+    return Objects.requireNonNull(branches.get(site));
+  }
+
+  List<FileId> accounts(SimCluster site) {
+    return branch(site).accounts();
+  }
+
+  @Override
+  public void extendTo(SimCluster site) {
+    Branch branch = addBranch(site);
+    for (int i = 0; i < ACCOUNTS; i++) {
+      branch.accounts().add(site.fileAt(path(i)).orElseThrow());
+    }
+    super.extendTo(site);
+  }
+
+  @Override
+  public Runnable onBackup() {
+    Runnable restoreLedger = ledger.backUp();
+    Runnable restoreOracle = branch(cluster).oracle().backUp();
+    return () -> {
+      restoreOracle.run();
+      // Any other restore loses nothing of the bank.
+      if (cluster.rollback.hasHappened()) {
+        restoreLedger.run();
+        Arrays.setAll(acknowledgedLengths, i -> ledger.surviving(i, acknowledgedLengths[i]));
+        Arrays.setAll(seenLengths, i -> ledger.surviving(i, seenLengths[i]));
+      }
+    };
+  }
+
+  /** Returns how much of a length the account must keep, given when the call for it began. */
+  long surviving(int account, long length, long beganNanos) {
+    return cluster.rollback.mayAffect(beganNanos) ? ledger.surviving(account, length) : length;
+  }
+
+  private void logged(Branch branch, Command command, Outcome outcome) {
+    if (!isOwn(branch, command, outcome)) {
       return;
     }
-    oracle.logged(command, outcome);
+    branch.oracle().logged(command, outcome);
     if (outcome.result() instanceof Result.Transaction step) {
-      begun.put(step.status().id(), transfer(step.status()));
+      ledger.onStep(transfer(step.status()));
+      branch.begun().put(step.status().id(), transfer(step.status()));
     }
     if (outcome.result() instanceof Result.Transaction step
         && !outcome.repeated()
         && step.changed()
         && step.status().state() == State.COMMITTED) {
-      require(committed.add(transfer(step.status())), step.status(), "was committed twice");
+      onCommit(
+          branch,
+          transfer(step.status()),
+          step.status().parts().stream()
+              .map(each -> new RoundMember.Range(each.target(), each.offset(), each.length()))
+              .toList());
     } else if (command instanceof Command.CommitRound round) {
-      onRound(round, outcome.result() instanceof Result.Cleared);
+      onRound(branch, round, outcome.result() instanceof Result.Cleared);
     } else if (command instanceof Command.Seal seal
         && outcome.result() instanceof Result.Decided decided
         && decided.first()
@@ -97,25 +159,25 @@ public final class BankWorkload extends ActorWorkload {
   }
 
   /** Whether an entry may concern the bank. */
-  private boolean isOwn(Command command, Outcome outcome) {
+  private static boolean isOwn(Branch branch, Command command, Outcome outcome) {
     if (outcome.result() instanceof Result.Transaction step) {
       return isTransfer(step.status());
     }
     if (command instanceof Command.CommitRound round) {
-      return begun.containsKey(round.members().get(0).transaction());
+      return branch.begun().containsKey(round.members().get(0).transaction());
     }
     if (!(command instanceof Command.Change logged)) {
       return true;
     }
     if (logged.change() instanceof TransactionChange.CommitTransaction commit) {
-      return begun.containsKey(commit.transaction());
+      return branch.begun().containsKey(commit.transaction());
     }
     return logged.change() instanceof FileChange change
         ? change.path().startsWith(ROOT)
         : logged.change() instanceof MasterRequest.Delete delete && delete.path().startsWith(ROOT);
   }
 
-  private void onRound(Command.CommitRound round, boolean isCommitted) {
+  private void onRound(Branch branch, Command.CommitRound round, boolean isCommitted) {
     if (!isCommitted) {
       saw(CoverageProbe.ROUND_REFUSED);
       return;
@@ -124,9 +186,19 @@ public final class BankWorkload extends ActorWorkload {
       saw(CoverageProbe.ROUND_OF_SEVERAL);
     }
     for (RoundMember each : round.members()) {
-      Posting transfer = Objects.requireNonNull(begun.get(each.transaction()));
-      require(committed.add(transfer), transfer, "was committed twice");
+      Posting transfer = Objects.requireNonNull(branch.begun().get(each.transaction()));
+      onCommit(branch, transfer, each.parts());
     }
+  }
+
+  private void onCommit(Branch branch, Posting transfer, List<RoundMember.Range> parts) {
+    Map<Integer, Long> starts =
+        parts.stream()
+            .filter(each -> branch.accounts().contains(each.target()))
+            .collect(
+                Collectors.toMap(
+                    each -> branch.accounts().indexOf(each.target()), RoundMember.Range::offset));
+    require(ledger.commit(transfer, starts), transfer, "was committed twice");
   }
 
   /** Only the bank's transactions have numbers as names. */
@@ -146,8 +218,10 @@ public final class BankWorkload extends ActorWorkload {
   public void setUp(SimClient client) {
     for (int i = 0; i < ACCOUNTS; i++) {
       String path = path(i);
-      accounts.add(
-          change(client, id -> new MasterRequest.CreateFile(id, path, OPTIONS, true, true)).file());
+      accounts(cluster)
+          .add(
+              change(client, id -> new MasterRequest.CreateFile(id, path, OPTIONS, true, true))
+                  .file());
     }
   }
 
@@ -160,9 +234,9 @@ public final class BankWorkload extends ActorWorkload {
         index == 0 ? new Depositor(this, client) : new Coordinator(this, client));
   }
 
-  /** Notes what a client was told about a transaction. */
-  void onReported(TransactionStatus status) {
-    oracle.onReported(status);
+  /** Notes what a client was told about a transaction, by a call that began at this time. */
+  void onReported(SimCluster site, TransactionStatus status, long beganNanos) {
+    branch(site).oracle().onReported(status, site.rollback.cameAfter(beganNanos));
     if (status.state() == State.FENCED || status.state() == State.EXPIRED) {
       saw(
           status.state() == State.FENCED
@@ -173,33 +247,64 @@ public final class BankWorkload extends ActorWorkload {
       return;
     }
     Posting transfer = transfer(status);
-    require(committed.contains(transfer), status, "was reported, but not logged");
+    if (ledger.committed().contains(transfer)) {
+      checks().complete(Check.REPORTED_COMMIT);
+    } else if (site.rollback.cameAfter(beganNanos) && ledger.hasLostCommitOf(transfer)) {
+      checks().excuse(Excuse.COMMIT_ROLLED_BACK);
+    } else if (ledger.skipped().contains(transfer)) {
+      excuseKnownDefect(
+          Excuse.KNOWN_DEFECT_PRODUCER_SKIPS,
+          transfer
+              + " is reported as a duplicate, but a restore took back its "
+              + (ledger.hasLostCommitOf(transfer) ? "commit" : "attempt"));
+    } else {
+      require(false, status, "was reported, but not logged");
+    }
     for (Part each : status.parts()) {
-      int account = accounts.indexOf(each.target());
+      int account = accounts(site).indexOf(each.target());
       if (account >= 0) {
         acknowledgedLengths[account] =
-            Math.max(acknowledgedLengths[account], each.offset() + each.length());
-        atEnd(() -> requireAt(account, transfer, each.offset()));
+            Math.max(
+                acknowledgedLengths[account],
+                surviving(account, each.offset() + each.length(), beganNanos));
+        atEnd(() -> requireAt(account, transfer, each.offset(), beganNanos));
       }
     }
   }
 
   @Override
   public void settle(SimClient client) {
+    ledger.skipped().forEach(each -> repeat(client, each));
     for (int i = 0; i < ACCOUNTS; i++) {
       seal(client, path(i));
     }
   }
 
+  /** Runs a sequence again that is in no account. It must not pass for a duplicate. */
+  private void repeat(SimClient client, Posting transfer) {
+    long began = cluster.scheduler.nowNanos();
+    String name = Integer.toString(transfer.teller());
+    run.await(
+            client
+                .session()
+                .change(
+                    id -> new TransactionChange.BeginTransaction(id, name, transfer.sequence(), 1),
+                    MasterReply.Transaction.class)
+                .handle((reply, refused) -> Optional.ofNullable(reply)),
+            "a lost sequence to be run again")
+        .ifPresent(reply -> onReported(cluster, reply.status(), began));
+  }
+
   @Override
   public void check(SimClient client) {
+    lostAndFound = LostAndFound.read(client, run);
     offsets.clear();
     for (int i = 0; i < ACCOUNTS; i++) {
       int account = i;
-      offsets.add(postings(account, read(client, accounts.get(account))));
+      offsets.add(postings(account, read(client, accounts(cluster).get(account))));
       Set<Posting> found = new HashSet<>(offsets(account).keySet());
       found.removeIf(each -> each.teller() == Posting.DEPOSIT);
-      Set<Posting> expected = new HashSet<>(committed);
+      Set<Posting> expected = new HashSet<>(ledger.committed());
       expected.removeIf(each -> !each.accounts().contains(account));
       require(found.equals(expected), path(account), "has", found, "instead of", expected);
     }
@@ -229,9 +334,17 @@ public final class BankWorkload extends ActorWorkload {
     return offsets.get(account);
   }
 
-  void requireAt(int account, Posting posting, long offset) {
+  /** A restore may take back a lost commit, and whatever follows it in its account. */
+  void requireAt(int account, Posting posting, long offset, long beganNanos) {
+    boolean inPlace = Objects.equals(offsets(account).get(posting), offset);
+    boolean takenBack =
+        !inPlace
+            && cluster.rollback.mayAffect(beganNanos)
+            && ledger.isCutOff(account, offset)
+            && isKept(account, posting, offset);
+    checks().completeUnless(takenBack, Excuse.POSTING_ROLLED_BACK);
     require(
-        Objects.equals(offsets(account).get(posting), offset),
+        inPlace || takenBack,
         posting,
         "was acknowledged, but is not in",
         path(account),
@@ -239,18 +352,27 @@ public final class BankWorkload extends ActorWorkload {
         offset);
   }
 
+  /** A staged part has offsets of its own, and a prepared transfer may be committed again. */
+  private boolean isKept(int account, Posting posting, long offset) {
+    return posting.teller() == Posting.DEPOSIT
+        ? lostAndFound.containsAt(posting.bytes(), offset)
+        : ledger.hasLostCommitOf(posting)
+            && (lostAndFound.contains(posting.bytes()) || offsets(account).containsKey(posting));
+  }
+
   /**
    * Checks that a deposit lies behind every transfer of which a part was seen before it began.
    *
    * @param seen the value of {@link #seenLengths} when it began
    */
-  void requireBehind(int account, long depositOffset, long[] seen) {
+  void requireBehind(int account, long depositOffset, long[] seen, long beganNanos) {
     offsets(account)
         .forEach(
             (posting, offset) -> {
               for (int other = 0; other < ACCOUNTS && offset > depositOffset; other++) {
                 require(
-                    offsets(other).getOrDefault(posting, Long.MAX_VALUE) >= seen[other],
+                    offsets(other).getOrDefault(posting, Long.MAX_VALUE)
+                        >= surviving(other, seen[other], beganNanos),
                     "a deposit at",
                     depositOffset,
                     "of",
@@ -263,8 +385,8 @@ public final class BankWorkload extends ActorWorkload {
             });
   }
 
-  void onSeen(int account, long length) {
-    seenLengths[account] = Math.max(seenLengths[account], length);
+  void onSeen(int account, long length, long beganNanos) {
+    seenLengths[account] = Math.max(seenLengths[account], surviving(account, length, beganNanos));
   }
 
   Posting freshDeposit() {

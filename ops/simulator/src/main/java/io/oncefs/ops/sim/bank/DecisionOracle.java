@@ -33,15 +33,49 @@ final class DecisionOracle {
    */
   private final Set<Long> overtaken = new HashSet<>();
 
-  /** Truncating an empty journal changes nothing. */
-  private boolean journalHasBytes;
+  /** The decisions of the masters that a restore has replaced. */
+  private final Map<Long, State> formerDecisions = new HashMap<>();
+
+  private final Set<Long> begun = new HashSet<>();
+
+  /** The transactions whose beginning a restore took back. */
+  private final Set<Long> forgotten = new HashSet<>();
+
+  private boolean restored;
 
   DecisionOracle(BankWorkload bank) {
     this.bank = bank;
   }
 
-  /** Notes a status from the log or from any reply. A transaction has one decision. */
-  void onReported(TransactionStatus status) {
+  /** Returns the action that takes the oracle back to its present state. */
+  Runnable backUp() {
+    Set<Long> decided = Set.copyOf(decisions.keySet());
+    Set<Long> wereInJournal = Set.copyOf(inJournal);
+    Set<Long> wereOvertaken = Set.copyOf(overtaken);
+    boolean hadBytes = bank.journalHasBytes;
+    Set<Long> known = Set.copyOf(begun);
+    return () -> {
+      restored = true;
+      forgotten.addAll(begun);
+      forgotten.removeAll(known);
+      formerDecisions.putAll(decisions);
+      decisions.keySet().retainAll(decided);
+      inJournal.clear();
+      inJournal.addAll(wereInJournal);
+      overtaken.retainAll(wereOvertaken);
+      bank.journalHasBytes = hadBytes;
+    };
+  }
+
+  /**
+   * Notes a status from the log or from any reply. A transaction has one decision.
+   *
+   * @param beforeRestore whether the lost masters may have answered, with their decision
+   */
+  void onReported(TransactionStatus status, boolean beforeRestore) {
+    if (beforeRestore && formerDecisions.get(status.id()) == status.state()) {
+      return;
+    }
     if (status.id() != 0 && status.state().isDecided()) {
       State first = decisions.computeIfAbsent(status.id(), id -> status.state());
       bank.require(first == status.state(), status, "was decided before as", first);
@@ -54,7 +88,7 @@ final class DecisionOracle {
       for (RoundMember each : round.members()) {
         State first = decisions.putIfAbsent(each.transaction(), State.COMMITTED);
         bank.require(first == null, each, "was decided before as", first);
-        journalHasBytes |= each.parts().size() > 2;
+        bank.journalHasBytes |= each.parts().size() > 2;
       }
     }
     if (!(command instanceof Command.Change logged) || outcome.repeated()) {
@@ -64,26 +98,38 @@ final class DecisionOracle {
     Result result = outcome.result();
     if (result instanceof Result.Transaction step) {
       TransactionStatus status = step.status();
-      onReported(status);
+      begun.add(status.id());
+      onReported(status, false);
       if (change instanceof AddTransactionParts && status.parts().size() > 2) {
         inJournal.add(status.id());
       } else if (step.changed() && status.state() == State.COMMITTED) {
-        journalHasBytes |= status.parts().size() > 2;
+        bank.journalHasBytes |= status.parts().size() > 2;
         bank.require(
             !overtaken.contains(status.id()), status, "was committed after its journal changed");
       }
     } else if (result instanceof Result.Refused refused) {
-      if (change instanceof CommitTransaction commit) {
+      if (change instanceof CommitTransaction commit && !isCausedByDisruption(commit, refused)) {
         bank.saw(probe(commit, refused));
       }
     } else if (!(result instanceof Result.Blocked)
-        && ((change instanceof Truncate && journalHasBytes)
+        && ((change instanceof Truncate && bank.journalHasBytes)
             || change instanceof Concat
             || change instanceof MasterRequest.Delete)) {
       overtaken.addAll(inJournal);
       inJournal.clear();
-      journalHasBytes = false;
+      bank.journalHasBytes = false;
     }
+  }
+
+  /**
+   * A switchover and a salvage hold commits back. A restore also cuts files, and forgets
+   * transactions.
+   */
+  private boolean isCausedByDisruption(CommitTransaction commit, Result.Refused refused) {
+    return (refused.code() == Code.READ_ONLY && bank.switches())
+        || (refused.code() == Code.UNAVAILABLE && restored)
+        || (refused.message().contains("was truncated") && bank.cluster.rollback.hasHappened())
+        || (refused.code() == Code.NOT_FOUND && forgotten.contains(commit.transaction()));
   }
 
   private CoverageProbe probe(CommitTransaction commit, Result.Refused refused) {

@@ -16,7 +16,7 @@ final class Depositor extends BankActor {
   protected void act() {
     int account = random.nextInt(BankWorkload.ACCOUNTS);
     then(
-        session().appender(bank.accounts.get(account), SimClient.WRITER_SETTINGS),
+        session().appender(bank.accounts(site()).get(account), SimClient.WRITER_SETTINGS),
         appender -> deposit(account, appender, 1 + random.nextInt(4)),
         failure -> next());
   }
@@ -27,12 +27,13 @@ final class Depositor extends BankActor {
       next();
       return;
     }
+    long began = now();
     // Looks at another account first, in which a transfer may have just become visible.
     int other = (account + 1) % BankWorkload.ACCOUNTS;
     then(
-        session().length(bank.accounts.get(other)),
+        session().length(bank.accounts(site()).get(other)),
         length -> {
-          bank.onSeen(other, length);
+          bank.onSeen(other, length, began);
           append(account, appender, left);
         },
         failure -> append(account, appender, left));
@@ -40,12 +41,13 @@ final class Depositor extends BankActor {
 
   private void append(int account, AppendSession appender, int left) {
     Posting deposit = bank.freshDeposit();
+    long began = now();
     long[] seen = bank.seenLengths.clone();
     then(
         appender.append(0, Slice.of(deposit.bytes()), ChunkRequest.AppendRecord.ANY_LENGTH),
         done -> {
-          bank.atEnd(() -> bank.requireAt(account, deposit, done.offset()));
-          bank.atEnd(() -> bank.requireBehind(account, done.offset(), seen));
+          bank.atEnd(() -> bank.requireAt(account, deposit, done.offset(), began));
+          bank.atEnd(() -> bank.requireBehind(account, done.offset(), seen, began));
           pause(() -> deposit(account, appender, left - 1));
         },
         failure -> deposit(account, appender, 0));

@@ -92,7 +92,7 @@ final class Teller extends BankActor {
   /** Some transfers also go to the journal, which the coordinator changes. */
   private void chooseFiles(long id, Posting transfer) {
     List<FileId> targets = new ArrayList<>();
-    transfer.accounts().forEach(each -> targets.add(bank.accounts.get(each)));
+    transfer.accounts().forEach(each -> targets.add(bank.accounts(site()).get(each)));
     if (random.nextInt(3) > 0) {
       write(id, transfer, targets);
       return;
@@ -117,6 +117,7 @@ final class Teller extends BankActor {
       addParts(id, transfer, targets);
       return;
     }
+    long began = now();
     Slice bytes = Slice.of(transfer.bytes());
     List<SmallPart> parts =
         targets.stream().map(each -> new SmallPart(each, bytes, bytes.crc32c())).toList();
@@ -126,9 +127,9 @@ final class Teller extends BankActor {
                 request -> new CommitSmallTransaction(request, id, parts),
                 MasterReply.Transaction.class),
         reply -> {
-          bank.onReported(reply.status());
+          bank.onReported(site(), reply.status(), began);
           if (reply.status().state() == State.COMMITTED
-              && !bank.isOver()
+              && bank.hasAttemptsLeft()
               && random.nextInt(4) > 0) {
             // Goes on without a pause, so that rounds follow each other and have several members.
             sequence = Math.max(sequence, transfer.sequence() + 1);

@@ -26,6 +26,8 @@ public final class SimClient extends SimNode {
   public static final WriterSettings WRITER_SETTINGS =
       WriterSettings.DEFAULT.withDelivery(30 * SECOND);
 
+  public final SimCluster cluster;
+
   private final List<String> masters;
   private final Runnable onStart;
   private @Nullable ClusterSession session;
@@ -36,12 +38,13 @@ public final class SimClient extends SimNode {
   private UnaryOperator<MasterCalls> masterInterceptor = UnaryOperator.identity();
 
   SimClient(
-      SimNetwork network,
+      SimCluster cluster,
       String address,
       FaultHandler faults,
       List<String> masters,
       Runnable onStart) {
-    super(network, address, 1, faults);
+    super(cluster.network, address, 1, faults);
+    this.cluster = cluster;
     this.masters = masters;
     this.onStart = onStart;
   }

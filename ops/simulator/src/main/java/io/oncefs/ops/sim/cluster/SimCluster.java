@@ -2,11 +2,15 @@ package io.oncefs.ops.sim.cluster;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.check.DurabilityOracle;
 import io.oncefs.ops.check.ReplicaOracle;
@@ -21,6 +25,7 @@ import io.oncefs.runtime.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +45,7 @@ public final class SimCluster {
   public final SimRaft raft;
   public final SimBucket bucket;
   public final SimKeys keys;
+  public final Rollback rollback = new Rollback();
 
   /** Null unless the masters keep an archive. Set it before the start. */
   public @Nullable SimArchive archive;
@@ -148,6 +154,12 @@ public final class SimCluster {
     }
   }
 
+  /** Returns the id of the file at a path, by the tables of the most up-to-date master. */
+  public Optional<FileId> fileAt(String path) {
+    return read(rows -> Optional.ofNullable(new FileTree(rows).walk(new FilePath(path)).found()))
+        .map(FileRow::id);
+  }
+
   /** Whether a master has been told that this replica is intact. It may then remove the others. */
   public boolean wasVerified(StoreId store, ChunkId chunk) {
     return verified.contains(new ReplicaKey(store, chunk.value()));
@@ -167,7 +179,7 @@ public final class SimCluster {
   public SimClient addClient(Runnable onStart) {
     SimClient client =
         new SimClient(
-            network, "client" + (clients.size() + 1) + ":1", faults, masterAddresses, onStart);
+            this, "client" + (clients.size() + 1) + ":1", faults, masterAddresses, onStart);
     clients.add(client);
     return client;
   }

@@ -8,13 +8,15 @@ import io.oncefs.client.consume.ReadSettings;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.ops.sim.actor.Actor;
-import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.actor.LostAndFound;
 import io.oncefs.ops.sim.actor.PromotedCopy;
+import io.oncefs.ops.sim.actor.SwitchableWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.Check;
@@ -29,8 +31,10 @@ import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.sim.SimHost;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * {@link CopyCheck} says what the outputs must be in the end. If the run has a mirror, the consumer
  * also continues on the promoted copy, where the same must hold.
  */
-public final class ConsumerWorkload extends ActorWorkload {
+public final class ConsumerWorkload extends SwitchableWorkload {
   /** The directory that has the inputs, the outputs and the cursor. */
   public static final String TOP = "/consume";
 
@@ -65,6 +69,7 @@ public final class ConsumerWorkload extends ActorWorkload {
   private static final int FAILURES_MAX = 100;
 
   final Records records;
+  final RestoreExcuses excuses;
   final List<Log> logs = new ArrayList<>();
 
   /** Whether the consumer has stored its start. What is trimmed before that is no loss. */
@@ -72,6 +77,10 @@ public final class ConsumerWorkload extends ActorWorkload {
 
   private final SplittableRandom random;
   private final Pipeline source;
+  private final CommitChain commits;
+
+  /** The name of the log that each label was made for. */
+  private final Map<String, String> logsByLabel = new HashMap<>();
 
   /** The names of the inputs that a forced promotion has moved out of the copy. */
   private final Set<String> setAside = new HashSet<>();
@@ -79,11 +88,12 @@ public final class ConsumerWorkload extends ActorWorkload {
   private @Nullable Log pieces;
   private boolean beganAtOldLevel;
   private boolean drained;
+  private boolean steady;
   private int labels;
   private int names;
 
   public ConsumerWorkload(SimCluster cluster, Run run, int attempts) {
-    super(cluster, run, attempts);
+    super(cluster, run, attempts, TOP);
     this.random = cluster.scheduler.random();
     Framing framing = random.nextBoolean() ? Framing.LINES : Framing.LENGTH_PREFIXED;
     this.records = new Records(framing, 20 + random.nextInt(random.nextBoolean() ? 40 : 6_000));
@@ -101,6 +111,45 @@ public final class ConsumerWorkload extends ActorWorkload {
     long history = random.nextBoolean() ? random.nextInt(1_000) : 1 << 20;
     CursorSettings cursor = new CursorSettings(200, history, SimClient.WRITER_SETTINGS);
     this.source = new Pipeline("", records, settings, cursor, clock, new Losses());
+    this.commits = new CommitChain(cluster, source.outputPaths().get(0));
+    this.excuses = new RestoreExcuses(this, commits);
+    observe(commits::logged);
+  }
+
+  @Override
+  public Runnable onBackup() {
+    return commits.backUp();
+  }
+
+  @Override
+  public void extendTo(SimCluster site) {
+    Checks.invariant(pieces().findAt(site), "the mirror is incomplete");
+    super.extendTo(site);
+    addCopiers(site);
+  }
+
+  private void addCopiers(SimCluster site) {
+    addProcess(site, COPIER);
+    addProcess(site, COPIER);
+  }
+
+  /** Stores the consumer's start before any fault, so that no restore takes its cursor away. */
+  public void startConsumer(SimClient client) {
+    steady = random.nextBoolean();
+    drain(source, client.session(), false);
+  }
+
+  /**
+   * Returns whether the inputs only grow, and the consumer's processes idle while the masters
+   * recover. That is so during half of the restores. In the others, some failure nearly always
+   * makes each process read its cursor again.
+   */
+  boolean isSteady() {
+    return steady && isDisrupted();
+  }
+
+  boolean isDisrupted() {
+    return run.isDisrupted();
   }
 
   Pipeline source() {
@@ -115,8 +164,16 @@ public final class ConsumerWorkload extends ActorWorkload {
     return "log" + ++names;
   }
 
-  List<String> newLabels(int count) {
-    return Stream.generate(() -> "record" + labels++).limit(count).toList();
+  List<String> newLabels(String log, int count) {
+    List<String> made = Stream.generate(() -> "record" + labels++).limit(count).toList();
+    made.forEach(each -> logsByLabel.put(each, log));
+    return made;
+  }
+
+  /** Returns the name of the log that a label belongs to. */
+  String logOf(String label) {
+    return logsByLabel.getOrDefault(
+        label, label.startsWith(LATE_LABEL) ? LATE_NAME : pieces().name);
   }
 
   static MasterRequest.Change create(RequestId request, String path) {
@@ -143,16 +200,11 @@ public final class ConsumerWorkload extends ActorWorkload {
     }
     pieces = createLog(client, "pieces");
     beganAtOldLevel = !cluster.read(Counters::level).includes(FeatureLevel.V9);
-    for (int i = 0; i < 2; i++) {
-      List<Runnable> starts = new ArrayList<>();
-      SimClient process = cluster.addClient(() -> starts.forEach(Runnable::run));
-      starts.add(addActors(process, COPIER));
-      process.start();
-    }
+    addCopiers(cluster);
   }
 
   private Log createLog(SimClient client, String name) {
-    return new Log(name, change(client, id -> create(id, INPUT + "/" + name)).file());
+    return new Log(name, cluster, change(client, id -> create(id, INPUT + "/" + name)).file());
   }
 
   @Override
@@ -172,13 +224,19 @@ public final class ConsumerWorkload extends ActorWorkload {
           log.filter(each -> each.trimmed || (promoted && each.truncations > 0)).isPresent();
       hit(CoverageProbe.CONSUMER_TRIMMED);
     } else if (failure.kind() == Failure.Kind.TRUNCATED) {
-      justified = promoted ? !name.isEmpty() : log.filter(each -> each.truncations > 0).isPresent();
+      // A restore can shorten any input, and the cursor.
+      justified =
+          cluster.rollback.hasHappened()
+              || (promoted
+                  ? !name.isEmpty()
+                  : log.filter(each -> each.truncations > 0).isPresent());
       hit(promoted ? CoverageProbe.CONSUMER_AHEAD_OF_COPY : CoverageProbe.CONSUMER_TRUNCATED);
     } else if (failure.kind() == Failure.Kind.NOT_FOUND) {
       justified =
           log.filter(each -> each.deleted).isPresent()
               || (promoted && setAside.contains(name))
-              || (promoted && Losses.renamedCopyIn(failure.message()).isPresent());
+              || wasTakenBack(name)
+              || ((promoted || switches()) && Losses.renamedCopyIn(failure.message()).isPresent());
     } else {
       return false;
     }
@@ -188,15 +246,32 @@ public final class ConsumerWorkload extends ActorWorkload {
     return true;
   }
 
+  /** Returns whether a restore has taken back the creation of an input. */
+  private boolean wasTakenBack(String name) {
+    return cluster.rollback.hasHappened()
+        && !name.isEmpty()
+        && cluster.fileAt(INPUT + "/" + name).isEmpty()
+        && cluster.fileAt(BELOW + "/" + name).isEmpty();
+  }
+
   void requireCausedByFaults(Failure failure) {
     boolean expected =
         failure.isTransient()
+            || isCausedBySwitchover(failure)
+            || isCausedByRollback(failure)
             || failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
             || failure.kind() == Failure.Kind.CORRUPT
             || (failure.kind() == Failure.Kind.UPGRADE_REQUIRED && beganAtOldLevel);
     if (!expected) {
       run.anomaly("a consumer has failed: " + failure);
     }
+  }
+
+  /** A read may find its file shorter, and the salvage may cut an output during a commit. */
+  private boolean isCausedByRollback(Failure failure) {
+    return cluster.rollback.hasHappened()
+        && (failure.kind() == Failure.Kind.ROLLED_BACK
+            || failure.message().contains("was truncated during the transaction"));
   }
 
   private void hit(CoverageProbe probe) {
@@ -223,7 +298,7 @@ public final class ConsumerWorkload extends ActorWorkload {
         last = failed.failure();
         if (promoted && lacksCursor(failed.failure(), pipeline, session)) {
           checks().excuse(Excuse.CURSOR_NOT_COPIED);
-          new CopyCheck(pipeline, session, run).checkOutputs();
+          new CopyCheck(this, pipeline, session, run).checkOutputs();
           return false;
         } else if (isLoss(failed.failure(), promoted)) {
           run.await(pipeline.remedy(session, last).handle((done, thrown) -> true), "a reset");
@@ -243,7 +318,7 @@ public final class ConsumerWorkload extends ActorWorkload {
    */
   private boolean lacksCursor(Failure failure, Pipeline copy, ClusterSession session) {
     return failure.message().contains("holds no position")
-        && new CopyCheck(copy, session, run).status(copy.cursor()).firstOffset() > 0;
+        && new CopyCheck(this, copy, session, run).status(copy.cursor()).firstOffset() > 0;
   }
 
   private <T> T attempt(CompletableFuture<T> future) throws OperationFailed {
@@ -266,7 +341,7 @@ public final class ConsumerWorkload extends ActorWorkload {
     } else {
       requireRefusal(client);
     }
-    CopyCheck check = new CopyCheck(source, client.session(), run);
+    CopyCheck check = new CopyCheck(this, source, client.session(), run);
     check.files().forEach(each -> sealIfOpen(client, each));
     if (drained) {
       source.outputPaths().forEach(each -> seal(client, each));
@@ -300,7 +375,8 @@ public final class ConsumerWorkload extends ActorWorkload {
     if (!drained) {
       return;
     }
-    Set<String> copied = new CopyCheck(source, client.session(), run).run();
+    excuses.onSalvaged(LostAndFound.read(client, run));
+    Set<String> copied = new CopyCheck(this, source, client.session(), run).run();
     logs.stream().filter(each -> each.deleted).forEach(each -> checkDeleted(each, copied));
   }
 
@@ -314,7 +390,7 @@ public final class ConsumerWorkload extends ActorWorkload {
       checks().excuse(Excuse.INPUT_EDITED_AND_DELETED);
     } else if (log.acknowledged.stream().noneMatch(copied::contains)) {
       checks().excuse(Excuse.INPUT_NEVER_LISTED);
-    } else {
+    } else if (!missing.stream().allMatch(excuses::excuseMissing)) {
       run.anomaly("records of the deleted " + log.name + " were skipped silently");
     }
   }
@@ -326,7 +402,7 @@ public final class ConsumerWorkload extends ActorWorkload {
   public void continueOnMirror(PromotedCopy promoted) {
     SimClient client = promoted.client();
     Pipeline copy = source.onMirror(promoted.root());
-    CopyCheck check = new CopyCheck(copy, client.session(), run);
+    CopyCheck check = new CopyCheck(this, copy, client.session(), run);
     // Copies have original ids only if both clusters had level 9 from the start.
     if (beganAtOldLevel) {
       checks().excuse(Excuse.MIRROR_AT_OLD_LEVEL);
@@ -344,7 +420,8 @@ public final class ConsumerWorkload extends ActorWorkload {
     for (FileStatus each : check.files()) {
       if (each.access() == FileStatus.Access.WRITABLE
           && run.await(client.session().length(each.file()), "a length") % records.size() == 0) {
-        appendNow(client, each.file(), newLabels(1 + random.nextInt(12)));
+        appendNow(
+            client, each.file(), newLabels(Losses.fileIn(each.path()), 1 + random.nextInt(12)));
       }
     }
     FileId late = change(client, id -> create(id, copy.input() + "/" + LATE_NAME)).file();

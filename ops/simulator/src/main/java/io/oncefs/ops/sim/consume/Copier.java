@@ -5,6 +5,7 @@ import io.oncefs.client.consume.Delivery;
 import io.oncefs.client.core.Failure;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,11 +45,23 @@ final class Copier extends Actor {
       polled.clear();
     }
     ConsumerSession current = consumer;
-    if (current == null) {
+    if (workload.isSteady() && isRecovering()) {
+      next();
+    } else if (current == null) {
       open();
     } else {
       poll(current);
     }
+  }
+
+  /** The producers limit its work. */
+  @Override
+  protected boolean needsAttempts() {
+    return false;
+  }
+
+  private boolean isRecovering() {
+    return site().masters.stream().noneMatch(SimNode::isUp) || site().rollback.mayAffect(now());
   }
 
   private void open() {
@@ -105,7 +118,8 @@ final class Copier extends Actor {
 
   private void mayDie() {
     Object doomed = session();
-    if (random.nextInt(10) == 0) {
+    // Some processes must live through a whole restore or switchover.
+    if (random.nextInt(workload.isDisrupted() ? 100 : 10) == 0) {
       workload.cluster.scheduler.after(
           random.nextLong(KILL_DELAY_NANOS_MAX),
           () -> {

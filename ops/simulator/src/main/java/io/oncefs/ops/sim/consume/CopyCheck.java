@@ -9,14 +9,18 @@ import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.consume.Records.Copied;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileStatus;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -33,11 +37,14 @@ import java.util.stream.Collectors;
  * </ul>
  */
 final class CopyCheck {
+  private final ConsumerWorkload workload;
   private final Pipeline pipeline;
   private final ClusterSession session;
   private final ActorWorkload.Run run;
 
-  CopyCheck(Pipeline pipeline, ClusterSession session, ActorWorkload.Run run) {
+  CopyCheck(
+      ConsumerWorkload workload, Pipeline pipeline, ClusterSession session, ActorWorkload.Run run) {
+    this.workload = workload;
     this.pipeline = pipeline;
     this.session = session;
     this.run = run;
@@ -71,13 +78,22 @@ final class CopyCheck {
 
   /** Checks what must hold even if the consumer has not caught up, and returns the outputs. */
   List<Copied> checkOutputs() {
-    List<Copied> copied = output(pipeline.outputPaths().get(0));
-    require(copied.equals(output(pipeline.outputPaths().get(1))), "the two outputs differ");
-    Set<String> labels = new HashSet<>();
-    for (Copied each : copied) {
-      require(!each.label().equals("?"), each + " is not a whole record");
-      require(labels.add(each.label()), each + " was copied twice");
-    }
+    Map<Long, Copied> lines = output(pipeline.outputPaths().get(0));
+    List<Copied> copied = List.copyOf(lines.values());
+    require(
+        copied.equals(List.copyOf(output(pipeline.outputPaths().get(1)).values())),
+        "the two outputs differ");
+    Map<String, Long> offsets = new HashMap<>();
+    lines.forEach(
+        (offset, each) -> {
+          require(!each.label().equals("?"), each + " is not a whole record");
+          Long earlier = offsets.put(each.label(), offset);
+          if (earlier == null) {
+            run.checks().complete(Check.CONSUMED_RECORD);
+          } else {
+            require(workload.excuses.excuseDoubled(each, earlier), each + " was copied twice");
+          }
+        });
     return copied;
   }
 
@@ -90,7 +106,11 @@ final class CopyCheck {
       String label = pipeline.records().labelAt(content, at);
       Copied expected = new Copied(file.originalId(), file.firstOffset() + at, label);
       require(
-          all.contains(expected) != name.isEmpty(),
+          name.isEmpty()
+              ? !all.contains(expected)
+              : all.contains(expected)
+                  || workload.excuses.excuseTrimmed(name, expected.offset())
+                  || workload.excuses.excuseSkipped(expected.line()),
           expected
               + " of "
               + file.path()
@@ -98,12 +118,11 @@ final class CopyCheck {
               + (name.isEmpty() ? "not ignored" : "not copied"));
       present.add(expected);
     }
-    // The id of the late file may also be the original id of a copy.
-    boolean isLate = name.equals(ConsumerWorkload.LATE_NAME);
+    // The id of a file that was created at another site may also be the original id of a copy.
     List<Copied> copied =
         all.stream()
             .filter(each -> each.originalId() == file.originalId())
-            .filter(each -> each.label().startsWith(ConsumerWorkload.LATE_LABEL) == isLate)
+            .filter(each -> file.path().endsWith(workload.logOf(each.label())))
             .toList();
     Set<Long> offsets = copied.stream().map(Copied::offset).collect(Collectors.toSet());
     // A mirror can have a file under its hidden first name, and lack what the source has trimmed
@@ -112,7 +131,9 @@ final class CopyCheck {
     run.checks().completeUnless(isHiddenCopy && file.firstOffset() > 0, Excuse.INPUT_HIDDEN);
     for (long offset = 0; offset < file.firstOffset() && !isHiddenCopy; offset += size) {
       require(
-          offsets.contains(offset) || pipeline.losses().wasTrimmed(name, offset),
+          offsets.contains(offset)
+              || pipeline.losses().wasTrimmed(name, offset)
+              || workload.excuses.excuseSkipped(file.originalId() + " " + offset + " "),
           "the trimmed record at " + offset + " of " + file.path() + " was skipped silently");
     }
     for (Copied each : copied) {
@@ -124,8 +145,8 @@ final class CopyCheck {
     }
   }
 
-  /** An output is created by the first commit that has bytes for it. */
-  private List<Copied> output(String path) {
+  /** Returns the lines of an output by their offsets. It does not exist before the first one. */
+  private Map<Long, Copied> output(String path) {
     CompletableFuture<MasterReply.Status> found =
         session.ask(new MasterRequest.Stat(path), MasterReply.Status.class);
     if (run.await(
@@ -134,13 +155,17 @@ final class CopyCheck {
                 thrown != null
                     && OperationFailed.failureOf(thrown).kind() == Failure.Kind.NOT_FOUND),
         path)) {
-      return List.of();
+      return Map.of();
     }
-    return new String(read(run.await(found, path).status()), UTF_8)
-        .lines()
-        .filter(line -> !line.isEmpty())
-        .map(Copied::parse)
-        .toList();
+    Map<Long, Copied> lines = new LinkedHashMap<>();
+    long offset = 0;
+    for (String line : new String(read(run.await(found, path).status()), UTF_8).lines().toList()) {
+      if (!line.isEmpty()) {
+        lines.put(offset, Copied.parse(line));
+      }
+      offset += line.length() + 1;
+    }
+    return lines;
   }
 
   private byte[] read(FileStatus file) {

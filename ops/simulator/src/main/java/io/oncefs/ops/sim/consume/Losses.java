@@ -13,15 +13,22 @@ final class Losses {
   private static final Pattern FILE = Pattern.compile("/(log\\d+|pieces)\\b");
   private static final Pattern RANGE = Pattern.compile("from offset (\\d+) to (\\d+) were trimmed");
 
+  private static final Pattern REWIND =
+      Pattern.compile("read up to offset (\\d+), but only its first (\\d+) bytes");
   private static final Pattern RENAMED =
       Pattern.compile("(/\\S+) was read on another cluster, .* If (/\\S+) is its copy");
 
   /** A renamed copy that a consumer cannot recognize, because it has the id of its original. */
   record RenamedCopy(String path, String formerPath) {}
 
-  private record Trim(String file, long from, long to) {}
+  private record Range(String file, long from, long to) {
+    boolean contains(String name, long offset) {
+      return file.equals(name) && from <= offset && offset < to;
+    }
+  }
 
-  private final List<Trim> trims = new ArrayList<>();
+  private final List<Range> trims = new ArrayList<>();
+  private final List<Range> rewinds = new ArrayList<>();
   private final Set<String> cut = new HashSet<>();
   private final Set<String> removed = new HashSet<>();
 
@@ -42,16 +49,24 @@ final class Losses {
   Losses copy() {
     Losses copy = new Losses();
     copy.trims.addAll(trims);
+    copy.rewinds.addAll(rewinds);
     copy.cut.addAll(cut);
     copy.removed.addAll(removed);
     return copy;
   }
 
   void add(String message) {
+
+    Matcher rewind = REWIND.matcher(message);
+    if (rewind.find()) {
+      rewinds.add(
+          new Range(
+              fileIn(message), Long.parseLong(rewind.group(2)), Long.parseLong(rewind.group(1))));
+    }
     Matcher range = RANGE.matcher(message);
     if (range.find()) {
       trims.add(
-          new Trim(
+          new Range(
               fileIn(message), Long.parseLong(range.group(1)), Long.parseLong(range.group(2))));
     } else {
       (message.contains("was truncated") ? cut : removed).add(fileIn(message));
@@ -59,8 +74,12 @@ final class Losses {
   }
 
   boolean wasTrimmed(String file, long offset) {
-    return trims.stream()
-        .anyMatch(each -> each.file().equals(file) && each.from() <= offset && offset < each.to());
+    return trims.stream().anyMatch(each -> each.contains(file, offset));
+  }
+
+  /** Returns whether the operator has moved the consumer back over an offset that it had read. */
+  boolean wasRewound(String file, long offset) {
+    return rewinds.stream().anyMatch(each -> each.contains(file, offset));
   }
 
   boolean wasCut(String file) {

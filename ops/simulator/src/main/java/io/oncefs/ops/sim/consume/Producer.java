@@ -32,9 +32,9 @@ final class Producer extends Actor {
   protected void act() {
     workload.attempted();
     Log log = workload.logs.get(random.nextInt(workload.logs.size()));
-    int choice = random.nextInt(20);
+    int choice = workload.isSteady() ? random.nextInt(2, 13) : random.nextInt(20);
     CompletableFuture<?> step;
-    if (choice < 2) {
+    if (choice < 2 || !log.findAt(site())) {
       step = publish();
     } else if (choice < 4) {
       step = appendPiece();
@@ -53,10 +53,10 @@ final class Producer extends Actor {
   }
 
   private CompletableFuture<?> append(Log log) {
-    List<String> labels = workload.newLabels(1 + random.nextInt(6));
+    List<String> labels = workload.newLabels(log.name, 1 + random.nextInt(6));
     return ConsumerWorkload.append(
             session(),
-            log.file,
+            log.file(site()),
             workload.records.encode(labels),
             ChunkRequest.AppendRecord.ANY_LENGTH)
         .thenRun(
@@ -72,13 +72,14 @@ final class Producer extends Actor {
     int size = workload.records.size();
     int count = 1 + random.nextInt(2 * size);
     return session()
-        .length(workload.pieces().file)
+        .length(workload.pieces().file(site()))
         .thenCompose(
             length -> {
               List<String> labels =
                   LongStream.range(0, 4).mapToObj(i -> "piece" + (length / size + i)).toList();
               Slice piece = workload.records.encode(labels).slice((int) (length % size), count);
-              return ConsumerWorkload.append(session(), workload.pieces().file, piece, length);
+              return ConsumerWorkload.append(
+                  session(), workload.pieces().file(site()), piece, length);
             });
   }
 
@@ -90,7 +91,7 @@ final class Producer extends Actor {
     return change(id -> ConsumerWorkload.create(id, first))
         .thenCompose(
             created -> {
-              Log log = new Log(name, created.file());
+              Log log = new Log(name, site(), created.file());
               CompletableFuture<?> visible =
                   first.equals(path)
                       ? completedFuture(true)
@@ -124,7 +125,7 @@ final class Producer extends Actor {
         .thenCompose(
             status ->
                 session()
-                    .length(log.file)
+                    .length(log.file(site()))
                     .thenCompose(
                         length ->
                             change(
@@ -150,7 +151,7 @@ final class Producer extends Actor {
 
   private CompletableFuture<FileStatus> status(Log log) {
     return session()
-        .ask(new MasterRequest.StatFile(log.file), MasterReply.Status.class)
+        .ask(new MasterRequest.StatFile(log.file(site())), MasterReply.Status.class)
         .thenApply(MasterReply.Status::status);
   }
 

@@ -20,6 +20,10 @@ record Records(Framing framing, int size) {
       String[] fields = line.split(" ", -1);
       return new Copied(Long.parseLong(fields[0]), Long.parseLong(fields[1]), fields[2]);
     }
+
+    String line() {
+      return originalId + " " + offset + " " + label + "\n";
+    }
   }
 
   byte[] encode(String label) {

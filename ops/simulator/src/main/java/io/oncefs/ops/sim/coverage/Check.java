@@ -6,6 +6,7 @@ public enum Check {
   UNDELETED_FILE("an undeleted file was compared with the outcomes of its appends"),
   REPLICA_BYTES("a sealed replica was compared with its file"),
   VANISHED_REPLICA("a replica vanished, and was replaced"),
+  REPAIR("the cluster finished all repairs without an operator"),
   GARBAGE_DROPPED("no replica remained to be dropped"),
   EDITED_APPEND("the outcome of an append to an edited file was compared with the model"),
   FEED_PAGE("a watcher continued from its cursor"),
@@ -16,10 +17,18 @@ public enum Check {
   MIRRORED_PART("a part of a transaction was compared with the others at a promotion"),
   MIRROR_STATUS("a mirror reported the right activity at once"),
   MIRRORED_LOG("the copy of a rolled-back log was asked for its records"),
-  REPEATED_RECORD("a mirror or its source recognized a repeated record"),
+  REPEATED_RECORD("a mirror or its source gave the exact answer for a repeated record"),
   CONSUMER_OUTPUT("a consumer caught up, and its outputs were compared with its inputs"),
   CONSUMER_FAILOVER("a consumer caught up with all its inputs on a promoted mirror"),
-  CONSUMED_FILE("every record that an input has lost was copied or reported");
+  CONSUMED_FILE("every record that an input has lost was copied or reported"),
+  CONSUMED_RECORD("a record was in a consumer's outputs once"),
+  FEED_EVENTS("a feed had each truncation and each commit once"),
+  LOOKUP("a lookup saw every rename that was known before"),
+  POSTING("an acknowledged transfer or deposit was in its account, at its offset"),
+  REPORTED_COMMIT("a transaction that was reported as committed was in the log"),
+  REFUSED_AS_FINISHED("a shared writer's record that was refused as too late was not stored"),
+  LIVE_RESTORE("a restore and its salvage completed under faults and load"),
+  LIVE_SWITCHOVER("a workload was switched to another site and back under faults");
 
   private final String description;
 

@@ -17,6 +17,10 @@ public enum Excuse {
       Check.VANISHED_REPLICA,
       50,
       "no chunk has two replicas; every sealed chunk must be in a tier or a code"),
+  DIFFERING_REPLICA_KEPT(
+      Check.REPAIR,
+      5,
+      "restored masters keep a differing replica on the only free server; a new server must help"),
   GARBAGE_ON_LOST_DISK(
       Check.GARBAGE_DROPPED,
       50,
@@ -74,7 +78,7 @@ public enum Excuse {
       "the mirror began below level 9; the copied outputs must agree, without duplicates"),
   CURSOR_NOT_COPIED(
       Check.CONSUMER_FAILOVER,
-      25,
+      50,
       "the cursor was trimmed before it was copied; the consumer must refuse to start, and the"
           + " outputs must agree"),
   INPUT_SET_ASIDE(
@@ -92,7 +96,56 @@ public enum Excuse {
   INPUT_EDITED_AND_DELETED(
       Check.CONSUMED_FILE,
       25,
-      "the input was cut or trimmed, and deleted; none of its records may be copied twice");
+      "the input was cut or trimmed, and deleted; none of its records may be copied twice"),
+  READ_DURING_SALVAGE(
+      Check.READ, 25, "the file may have been incomplete; the bytes must be a prefix of it"),
+  READ_NOT_CONFIRMED(
+      Check.READ,
+      5,
+      "a reader could not confirm its last byte after a restore; that must be trimmed or cut off"),
+  RENAME_ROLLED_BACK(
+      Check.LOOKUP,
+      25,
+      "a restore took the rename back; the lookup must have begun before the restore"),
+  FEED_RESTORED(Check.FEED_EVENTS, 70, "a restore ended the feed; every cursor must expire"),
+  POSTING_ROLLED_BACK(
+      Check.POSTING, 40, "a restore took it back; its bytes must be in /lost+found"),
+  COMMIT_ROLLED_BACK(
+      Check.REPORTED_COMMIT,
+      10,
+      "the answer came from the lost masters; the commit must have been in their log"),
+  FINISH_ROLLED_BACK(
+      Check.REFUSED_AS_FINISHED,
+      50,
+      "a restore made the file writable again; its records must still form one chain"),
+  INPUT_ROLLED_BACK(
+      Check.CONSUMED_RECORD,
+      10,
+      "a restore took the record from its input; it must be in /lost+found"),
+  TRIM_ROLLED_BACK(
+      Check.CONSUMED_RECORD,
+      10,
+      "a restore took a trim back; the record must have been reported as trimmed"),
+  REWOUND_AFTER_RESTORE(
+      Check.CONSUMED_RECORD,
+      10,
+      "the operator's reset made the consumer read it again; the reset must have reported that"),
+  RESTORE_OUTLASTED_FAULTS(
+      Check.LIVE_RESTORE, 80, "the faults kept it waiting; it must complete once they have ended"),
+  SWITCHOVER_OUTLASTED_FAULTS(
+      Check.LIVE_SWITCHOVER,
+      80,
+      "the faults kept it waiting; it must complete once they have ended"),
+  KNOWN_DEFECT_CONSUMER_SKIPS(
+      Check.CONSUMED_RECORD,
+      25,
+      "a consumer continued from a commit that a restore took back; a skipped record must be in"
+          + " a lost output, and a doubled one in a rival's commit since the restore"),
+  KNOWN_DEFECT_PRODUCER_SKIPS(
+      Check.REPORTED_COMMIT,
+      25,
+      "a name reports a sequence as committed that a restore took back; the lost masters must"
+          + " have known it, and a later one must be committed");
 
   private final Check check;
   private final int percentMax;

@@ -2,7 +2,9 @@ package io.oncefs.ops.sim.coverage;
 
 import java.util.Set;
 
-/** Something that a simulated run may do. Any set of features can be combined. */
+/**
+ * Something that a simulated run may do. All features but the last three can be combined freely.
+ */
 public enum Feature {
   /** Writers, readers and tailers on files that only grow, and short-lived files. */
   APPENDS(0.5),
@@ -42,13 +44,19 @@ public enum Feature {
   /** Two processes of one consumer copy records, and continue on the mirror if there is one. */
   CONSUMERS(0.4),
   /** One user floods the servers, whose queues are small, and another one must never be refused. */
-  FLOOD(0.1);
+  FLOOD(0.1),
+  /** The masters are restored from a survivor in the middle of the run, which loses no entry. */
+  SURVIVOR_RESTORE(0.25),
+  /** The masters are restored from a lagging archive in the middle of the run. */
+  ARCHIVE_RESTORE(0.7),
+  /** A workload's directory is switched to a second cluster and back in the middle of the run. */
+  SWITCHOVER(0.6);
 
   /** The modelled files with all kinds of change. */
   public static final Set<Feature> EDITING =
       Set.of(FILES, EDITS, TRANSACTIONS, SNAPSHOTS, RETENTION, QUOTAS);
 
-  /** The share of the swarm's seeds that have it. */
+  /** The share of the swarm's seeds that have it, among those that can. */
   public final double chance;
 
   Feature(double chance) {

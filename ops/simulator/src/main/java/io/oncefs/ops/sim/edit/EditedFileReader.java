@@ -4,6 +4,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.client.session.read.TailSession;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
@@ -83,12 +84,20 @@ final class EditedFileReader extends EditActor {
                 file.wasCutBelow(
                     wanted, file.version() > Truncations.CUTS_MAX ? 0 : version, file.version());
             case TRIMMED -> position() < failure.detail() && failure.detail() <= file.firstOffset;
+            case ROLLED_BACK ->
+                workload.cluster.read(rows -> new ChunkIndex(rows).hasRestoredChunks())
+                    && (position() <= file.firstOffset || file.version() > version);
             case NOT_FOUND -> file.gone;
             case CLOSED -> workload.isOver();
             case CORRUPT -> workload.cluster.bucket.hasReadBadlySince(beganNanos);
             default -> failure.kind() == Failure.Kind.UNAVAILABLE && workload.hadFaults();
           };
-      workload.checks().excuse(Excuse.READ_FAILED);
+      workload
+          .checks()
+          .excuse(
+              failure.kind() == Failure.Kind.ROLLED_BACK
+                  ? Excuse.READ_NOT_CONFIRMED
+                  : Excuse.READ_FAILED);
       model.require(justified, "a read at", position(), "failed without reason:", failure);
       if (failure.kind() == Failure.Kind.TRUNCATED || failure.kind() == Failure.Kind.TRIMMED) {
         hit(

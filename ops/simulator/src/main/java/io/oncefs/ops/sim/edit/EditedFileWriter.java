@@ -101,7 +101,7 @@ final class EditedFileWriter extends EditActor {
           closed.run();
         };
     Runnable proceed = () -> step(opened, left - 1, closed);
-    if (left == 0 || workload.isOver()) {
+    if (left == 0 || workload.isOver() || workload.skipsOperation()) {
       close.run();
     } else if (!opened.past.isEmpty() && random.nextInt(5) < 2) {
       Past earlier = opened.past.get(random.nextInt(opened.past.size()));

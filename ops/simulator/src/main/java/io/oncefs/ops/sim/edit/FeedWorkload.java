@@ -7,6 +7,7 @@ import io.oncefs.master.model.command.Outcome;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
@@ -49,6 +50,9 @@ public final class FeedWorkload extends EditWorkload {
   /** The watchers whose cursors are from before a restore. */
   private final Set<Watcher> outdated = new HashSet<>();
 
+  /** The watchers whose first cursor may have been on its way at a restore. */
+  private final Set<Watcher> starting = new HashSet<>();
+
   /** The watcher of all events, until a restore. */
   private @Nullable Watcher complete;
 
@@ -66,7 +70,7 @@ public final class FeedWorkload extends EditWorkload {
         && outcome.result() instanceof Result.Transaction step
         && step.changed()
         && step.status().state() == TransactionStatus.State.COMMITTED
-        && step.status().name().isEmpty()) {
+        && model.isModelled(step.status())) {
       commits.add(step.status());
     }
   }
@@ -132,14 +136,16 @@ public final class FeedWorkload extends EditWorkload {
     return () -> {
       restoreModel.run();
       complete = null;
-      watchers.stream().filter(Watcher::hasCursor).forEach(outdated::add);
+      watchers.forEach(each -> (each.hasCursor() ? outdated : starting).add(each));
     };
   }
 
   /** Checks that a watcher's cursor had a reason to expire. */
   void expired(Watcher watcher) {
     model.require(
-        outdated.remove(watcher) || (watcher.path.equals(TreeModel.WATCHED) && treeFeedBytes > 0),
+        outdated.remove(watcher)
+            || starting.remove(watcher)
+            || (watcher.path.equals(TreeModel.WATCHED) && treeFeedBytes > 0),
         "the cursor of",
         watcher.path,
         "has expired without a reason");
@@ -181,6 +187,7 @@ public final class FeedWorkload extends EditWorkload {
       }
     }
     model.require(outdated.isEmpty(), "a cursor from before the restore is still valid");
+    checks().completeUnless(complete == null, Excuse.FEED_RESTORED);
     if (complete != null) {
       checkEdits(complete.replayed);
       checkRenameDuringListing(client);

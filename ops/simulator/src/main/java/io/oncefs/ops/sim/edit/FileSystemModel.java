@@ -33,6 +33,7 @@ import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
@@ -123,9 +124,15 @@ final class FileSystemModel {
     return path.startsWith(ROOT) || path.startsWith(EditWorkload.SNAPSHOTS);
   }
 
-  /** The workload of the tiers checks the policies. */
+  /** Whether a transaction appends to a file of the model. */
+  boolean isModelled(TransactionStatus transaction) {
+    return transaction.parts().stream().anyMatch(each -> byId.containsKey(each.target()));
+  }
+
+  /** The workload of the tiers checks the policies, and mirrors are outside the model. */
   private static boolean isModelled(MasterRequest.Change change) {
     return !(change instanceof FileChange.SetPolicy)
+        && !(change instanceof MirrorChange)
         && !(change instanceof FileChange onPath && !isModelled(onPath.path()));
   }
 
@@ -164,7 +171,7 @@ final class FileSystemModel {
         if (result instanceof Result.Transaction step
             && step.changed()
             && step.status().state() == TransactionStatus.State.COMMITTED
-            && step.status().name().isEmpty()) {
+            && isModelled(step.status())) {
           committed(step.status());
         }
       } else if (result instanceof Result.Refused refused) {

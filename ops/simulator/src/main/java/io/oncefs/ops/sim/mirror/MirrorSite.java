@@ -22,8 +22,8 @@ public final class MirrorSite {
   private static final long SECOND = 1_000_000_000L;
   private static final String ROOT = "/copy";
 
-  public final SimCluster target;
-  public final Nemesis nemesis;
+  private final SimCluster target;
+  private final Nemesis nemesis;
 
   private final ActorWorkload.Run run;
   private final SplittableRandom random;

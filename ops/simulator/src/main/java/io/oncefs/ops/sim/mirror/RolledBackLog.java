@@ -113,9 +113,9 @@ final class RolledBackLog extends Script {
         // The source loses the result of a record with bytes only by a trim.
         boolean mayBeUnknown =
             !at.equals(path) || file.firstOffset() > 0 || each.bytes().length() == 0;
-        require(at, each, mayBeUnknown, appender.resolve(each.sequence()));
+        require(file, each, mayBeUnknown, appender.resolve(each.sequence()));
         require(
-            at,
+            file,
             each,
             mayBeUnknown,
             appender
@@ -127,7 +127,7 @@ final class RolledBackLog extends Script {
   }
 
   private void require(
-      String at,
+      FileStatus file,
       Acknowledged record,
       boolean mayBeUnknown,
       CompletableFuture<Optional<Appended>> call) {
@@ -146,9 +146,12 @@ final class RolledBackLog extends Script {
                       : found.toString();
                 }),
             "an answer about " + record);
-    run.checks().completeUnless(call.isCompletedExceptionally(), Excuse.RECORD_TRIMMED);
+
+    // A refusal is the exact answer for a record that lies before the file's first offset.
+    boolean trimmed = 0 <= record.offset() && record.offset() < file.firstOffset();
+    run.checks().completeUnless(call.isCompletedExceptionally() && !trimmed, Excuse.RECORD_TRIMMED);
     if (!wrong.isEmpty()) {
-      run.anomaly(at + " answers " + wrong + " about " + record);
+      run.anomaly(file.path() + " answers " + wrong + " about " + record);
     }
   }
 

@@ -36,6 +36,7 @@ public final class Nemesis {
   private long nextRackOutageNanos;
   private int flapsLeft;
   private boolean stopped;
+  private boolean sparesDisks;
 
   /**
    * @param meanGapNanos the mean time between two faults
@@ -87,6 +88,14 @@ public final class Nemesis {
         : List.of();
   }
 
+  /**
+   * Ends the faults that destroy stored bytes. They consult the masters' tables to leave a good
+   * copy, and a restore makes those tables outdated.
+   */
+  public void spareDisks() {
+    sparesDisks = true;
+  }
+
   /** Returns how often each fault was injected. */
   public Map<Fault, Integer> injected() {
     return injected;
@@ -136,10 +145,10 @@ public final class Nemesis {
           always(() -> cluster.restartClient(random.nextInt(cluster.clientCount())));
       case DISK_FULL -> diskFull(pick(cluster.servers));
       case TABLE_MEMORY_TAKEN -> takeTableMemory(pick(cluster.servers));
-      case LOSE_SUFFIX -> loseSuffix();
-      case DAMAGE_BYTE -> disks.damageByte();
-      case DAMAGE_FRAGMENT -> disks.damageFragment();
-      case LOSE_DISK -> loseDisk(pick(cluster.servers));
+      case LOSE_SUFFIX -> !sparesDisks && loseSuffix();
+      case DAMAGE_BYTE -> !sparesDisks && disks.damageByte();
+      case DAMAGE_FRAGMENT -> !sparesDisks && disks.damageFragment();
+      case LOSE_DISK -> !sparesDisks && loseDisk(pick(cluster.servers));
       case NEW_SERVER -> newServer();
       case RACE_CLEAN_SEAL -> timed.raceCleanSeal();
       case STALE_PRIMARY -> timed.stalePrimary();

@@ -7,6 +7,7 @@ import io.oncefs.client.session.write.SharedWriterSession.Result;
 import io.oncefs.common.WriterId;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.shared.SharedWriterWorkload.Request;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
@@ -59,13 +60,14 @@ final class Relay extends Actor {
       writers.clear();
     }
     return writers.computeIfAbsent(
-        name, each -> session().sharedWriter(workload.file(), WriterId.named("shared-" + each)));
+        name,
+        each -> session().sharedWriter(workload.file(site()), WriterId.named("shared-" + each)));
   }
 
   /** Raises the epoch, after which the shared writers must go on. */
   private void takeOver(int name) {
     then(
-        session().appender(workload.file(), "shared-" + name, SimClient.WRITER_SETTINGS),
+        session().appender(workload.file(site()), "shared-" + name, SimClient.WRITER_SETTINGS),
         appender -> {
           session().close(appender);
           next();
@@ -88,6 +90,7 @@ final class Relay extends Actor {
     // Any call for a sequence that was confirmed before must append nothing.
     int possible = request.sequence() > known ? 1 : 0;
     workload.possibleAppends.merge(request, possible, Integer::sum);
+    long began = now();
     Runnable refused = () -> workload.possibleAppends.merge(request, -possible, Integer::sum);
     then(
         writer(request.name()).appendAfter(request.previous(), request.sequence(), request.bytes()),
@@ -97,13 +100,8 @@ final class Relay extends Actor {
         },
         failure -> {
           if (failure.kind() == Failure.Kind.FINISHED) {
-            workload.atEnd(
-                () ->
-                    workload.require(
-                        !workload.offsets.containsKey(request),
-                        request,
-                        "is stored, but was refused as too late"));
-          } else if (failure.isTransient()) {
+            workload.atEnd(() -> requireAbsent(request, began));
+          } else if (failure.isTransient() || workload.isCausedBySwitchover(failure)) {
             refused.run();
           } else {
             workload.require(
@@ -133,6 +131,13 @@ final class Relay extends Actor {
               request,
               "is not superseded by " + result);
     }
+  }
+
+  private void requireAbsent(Request request, long beganNanos) {
+    boolean stored = workload.offsets.containsKey(request);
+    boolean excused = stored && site().rollback.cameAfter(beganNanos);
+    workload.checks().completeUnless(excused, Excuse.FINISH_ROLLED_BACK);
+    workload.require(!stored || excused, request, "is stored, but was refused as too late");
   }
 
   private void requireStored(Request request, Result result) {

@@ -6,7 +6,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.actor.Actor;
-import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.actor.SwitchableWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.protocol.MasterRequest;
@@ -16,9 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets every client append under the same few names, as gateways do for their producers. The
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * finished while they do. In the end each name's records must form one chain, and agree with every
  * answer.
  */
-public final class SharedWriterWorkload extends ActorWorkload {
+public final class SharedWriterWorkload extends SwitchableWorkload {
   static final int NAMES = 2;
   static final String PATH = "/shared/stream";
 
@@ -65,15 +63,14 @@ public final class SharedWriterWorkload extends ActorWorkload {
 
   private final Set<Request> appended = new HashSet<>();
   private final int attempts;
-  private @Nullable FileId file;
 
   public SharedWriterWorkload(SimCluster cluster, Run run, int attempts) {
-    super(cluster, run, attempts);
+    super(cluster, run, attempts, "/shared");
     this.attempts = attempts;
   }
 
-  FileId file() {
-    return Objects.requireNonNull(file);
+  FileId file(SimCluster site) {
+    return site.fileAt(PATH).orElseThrow();
   }
 
   boolean isEnding() {
@@ -93,7 +90,7 @@ public final class SharedWriterWorkload extends ActorWorkload {
   @Override
   public void setUp(SimClient client) {
     FileOptions options = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
-    file = change(client, id -> new MasterRequest.CreateFile(id, PATH, options, true, true)).file();
+    change(client, id -> new MasterRequest.CreateFile(id, PATH, options, true, true));
   }
 
   @Override
@@ -108,7 +105,7 @@ public final class SharedWriterWorkload extends ActorWorkload {
 
   @Override
   public void check(SimClient client) {
-    byte[] content = read(client, file());
+    byte[] content = read(client, file(cluster));
     long[] last = new long[NAMES];
     long offset = 0;
     for (String line : new String(content, UTF_8).lines().toList()) {
@@ -128,6 +125,6 @@ public final class SharedWriterWorkload extends ActorWorkload {
 
   @Override
   public void deleteAll(SimClient client) {
-    delete(client, "/shared");
+    delete(client, root);
   }
 }

@@ -17,6 +17,7 @@ import io.oncefs.master.model.row.SalvageRow;
 import io.oncefs.master.service.NodeStatus;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.actor.LostAndFound;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
@@ -56,7 +57,6 @@ import org.jspecify.annotations.Nullable;
 final class SalvageWorkload extends ActorWorkload {
   private static final long SECOND = 1_000_000_000L;
   private static final int WAIT_SECONDS_MAX = 280;
-  private static final String LOST_AND_FOUND = "/lost+found";
 
   private final SplittableRandom random;
   private final SalvageLoad load = new SalvageLoad(this);
@@ -394,7 +394,7 @@ final class SalvageWorkload extends ActorWorkload {
 
   @Override
   public void deleteAll(SimClient client) {
-    for (String each : List.of(SalvageLoad.DIRECTORY, LOST_AND_FOUND)) {
+    for (String each : List.of(SalvageLoad.DIRECTORY, LostAndFound.PATH)) {
       if (cluster.read(rows -> new FileTree(rows).walk(new FilePath(each)).found() != null)) {
         delete(client, each);
       }

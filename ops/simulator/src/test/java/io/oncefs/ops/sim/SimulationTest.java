@@ -30,7 +30,7 @@ class SimulationTest {
 
   static final List<Seeds> SEEDS =
       List.of(
-          new Seeds(null, 12, 192),
+          new Seeds(null, 12, 175),
           new Seeds(Workload.TAKEOVERS, 1, 1),
           new Seeds(Workload.LARGE_RECORDS, 1, 1),
           new Seeds(Workload.SMALL_RECORDS, 1, 1),

@@ -70,7 +70,7 @@ final class SimDeletion {
         .thenCompose(deleted -> soon ? undelete() : all.thenCompose(ignored -> undelete()))
         .thenCompose(restored -> all)
         .thenCompose(ignored -> pause(LATE_NANOS))
-        .thenCompose(ignored -> SimReader.read(client, target.file()))
+        .thenCompose(ignored -> readWhole())
         .handle(
             (content, thrown) -> {
               run.guarded(
@@ -83,6 +83,19 @@ final class SimDeletion {
                   });
               return null;
             });
+  }
+
+  /** Repeats a read that overlaps a salvage, because the file may then lack its last chunks. */
+  private CompletableFuture<byte[]> readWhole() {
+    long began = now();
+    return SimReader.read(client, target.file()).thenCompose(bytes -> confirm(bytes, began));
+  }
+
+  private CompletableFuture<byte[]> confirm(byte[] content, long beganNanos) {
+    if (run.cluster().rollback.mayAffect(beganNanos)) {
+      return pause(LATE_NANOS).thenCompose(ignored -> readWhole());
+    }
+    return CompletableFuture.completedFuture(content);
   }
 
   /** Drops replies, so that the file holds unacknowledged appends when it is deleted. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Runs whole simulated clusters, each from its own seed. */
+@Tag("fixed")
 class SimulationTest {
   private static final int OPERATIONS = 800;
   private static final int EDIT_OPERATIONS = 80;
@@ -30,7 +31,7 @@ class SimulationTest {
 
   static final List<Seeds> SEEDS =
       List.of(
-          new Seeds(null, 12, 175),
+          new Seeds(null, 12, 192),
           new Seeds(Workload.TAKEOVERS, 1, 1),
           new Seeds(Workload.LARGE_RECORDS, 1, 1),
           new Seeds(Workload.SMALL_RECORDS, 1, 1),

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class TierWorkload extends ActorWorkload {
   private static final long SECOND = 1_000_000_000L;
   private static final String UNREAD_FILE = "/unread";
+  private static final String PREFETCHED_FILE = "/prefetched";
   private static final String REFUSED_FILE = "/refused";
   private static final String RECALLED_FILE = "/recalled";
 
@@ -250,8 +251,11 @@ public final class TierWorkload extends ActorWorkload {
     }
     if (!buckets().isEmpty()) {
       readBadly(client);
-      if (random.nextInt(4) == 0) {
+      int extra = random.nextInt(4);
+      if (extra == 0) {
         refuseOneObject(client);
+      } else if (extra == 1) {
+        readPrefetched(client);
       }
     }
   }
@@ -263,6 +267,14 @@ public final class TierWorkload extends ActorWorkload {
     seal(client, path);
     run.stepFor(10 * SECOND, path + " to move");
     return file;
+  }
+
+  private void readPrefetched(SimClient client) {
+    byte[] content = new byte[1_000];
+    random.nextBytes(content);
+    FileId file = writeCold(client, PREFETCHED_FILE, content);
+    new PrefetchCheck(cluster.bucket, run, client).check(file, content);
+    delete(client, PREFETCHED_FILE);
   }
 
   /**

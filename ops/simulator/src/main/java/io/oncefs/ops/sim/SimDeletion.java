@@ -78,6 +78,8 @@ final class SimDeletion {
                     if (thrown == null) {
                       compare(content);
                     } else {
+                      // This throws for anything but a typed failure.
+                      var unusedFailure = OperationFailed.failureOf(thrown);
                       excuse(Excuse.UNDELETE_FAILED);
                     }
                   });

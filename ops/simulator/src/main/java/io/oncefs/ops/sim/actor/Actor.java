@@ -106,6 +106,7 @@ public abstract class Actor {
                 workload.guarded(
                     () -> {
                       if (thrown == null) {
+                        workload.onCallSucceeded();
                         onValue.accept(value);
                       } else {
                         onFailure.accept(OperationFailed.failureOf(thrown));

@@ -9,6 +9,7 @@ import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CheckCounts;
 import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkRequest;
@@ -174,6 +175,12 @@ public abstract class ActorWorkload {
 
   public final CheckCounts checks() {
     return run.checks();
+  }
+
+  final void onCallSucceeded() {
+    if (run.isDisrupted()) {
+      checks().complete(Check.DISRUPTED_CALL);
+    }
   }
 
   final void guarded(Runnable task) {

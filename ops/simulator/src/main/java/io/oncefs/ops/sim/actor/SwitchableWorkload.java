@@ -3,6 +3,7 @@ package io.oncefs.ops.sim.actor;
 import io.oncefs.client.core.Failure;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Excuse;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,11 +43,14 @@ public abstract class SwitchableWorkload extends ActorWorkload {
     return switches;
   }
 
-  /** Returns whether a failure may come from a site that a switchover has made read-only. */
-  public final boolean isCausedBySwitchover(Failure failure) {
-    return switches
-        && (failure.kind() == Failure.Kind.READ_ONLY
-            || failure.kind() == Failure.Kind.PERMISSION_DENIED);
+  /** Excuses a failure that may come from a site that a switchover has made read-only. */
+  public final boolean excuseSwitchover(Failure failure) {
+    return checks()
+        .excuseIf(
+            switches
+                && (failure.kind() == Failure.Kind.READ_ONLY
+                    || failure.kind() == Failure.Kind.PERMISSION_DENIED),
+            Excuse.REFUSED_BY_SWITCHOVER);
   }
 
   /** Adds a client to a site, and starts the actors of this index on it. */

@@ -1,5 +1,7 @@
 package io.oncefs.ops.sim.bank;
 
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.model.Result;
@@ -32,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -123,7 +126,9 @@ public final class BankWorkload extends SwitchableWorkload {
 
   /** Returns how much of a length the account must keep, given when the call for it began. */
   long surviving(int account, long length, long beganNanos) {
-    return cluster.rollback.mayAffect(beganNanos) ? ledger.surviving(account, length) : length;
+    long kept = cluster.rollback.mayAffect(beganNanos) ? ledger.surviving(account, length) : length;
+    checks().completeUnless(kept < length, Excuse.LENGTH_ROLLED_BACK);
+    return kept;
   }
 
   private void logged(Branch branch, Command command, Outcome outcome) {
@@ -284,15 +289,27 @@ public final class BankWorkload extends SwitchableWorkload {
   private void repeat(SimClient client, Posting transfer) {
     long began = cluster.scheduler.nowNanos();
     String name = Integer.toString(transfer.teller());
-    run.await(
-            client
-                .session()
-                .change(
-                    id -> new TransactionChange.BeginTransaction(id, name, transfer.sequence(), 1),
-                    MasterReply.Transaction.class)
-                .handle((reply, refused) -> Optional.ofNullable(reply)),
-            "a lost sequence to be run again")
-        .ifPresent(reply -> onReported(cluster, reply.status(), began));
+    CompletableFuture<MasterReply.Transaction> reply =
+        client
+            .session()
+            .change(
+                id -> new TransactionChange.BeginTransaction(id, name, transfer.sequence(), 1),
+                MasterReply.Transaction.class);
+    Optional<Failure> refusal =
+        run.await(
+            reply.handle(
+                (value, thrown) -> Optional.ofNullable(thrown).map(OperationFailed::failureOf)),
+            "a lost sequence to be run again");
+    if (refusal.isEmpty()) {
+      onReported(cluster, reply.join().status(), began);
+    } else {
+      // The masters remember an aborted sequence, and tell its producer to use a new one.
+      require(
+          refusal.get().kind() == Failure.Kind.PRECONDITION_FAILED,
+          transfer,
+          "was refused with",
+          refusal.get());
+    }
   }
 
   @Override
@@ -366,13 +383,14 @@ public final class BankWorkload extends SwitchableWorkload {
    * @param seen the value of {@link #seenLengths} when it began
    */
   void requireBehind(int account, long depositOffset, long[] seen, long beganNanos) {
+    long[] kept = new long[ACCOUNTS];
+    Arrays.setAll(kept, each -> surviving(each, seen[each], beganNanos));
     offsets(account)
         .forEach(
             (posting, offset) -> {
               for (int other = 0; other < ACCOUNTS && offset > depositOffset; other++) {
                 require(
-                    offsets(other).getOrDefault(posting, Long.MAX_VALUE)
-                        >= surviving(other, seen[other], beganNanos),
+                    offsets(other).getOrDefault(posting, Long.MAX_VALUE) >= kept[other],
                     "a deposit at",
                     depositOffset,
                     "of",

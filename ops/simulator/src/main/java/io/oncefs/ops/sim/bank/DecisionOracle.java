@@ -5,6 +5,7 @@ import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.master.model.command.RoundMember;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.MasterReply.Failed.Code;
@@ -108,7 +109,7 @@ final class DecisionOracle {
             !overtaken.contains(status.id()), status, "was committed after its journal changed");
       }
     } else if (result instanceof Result.Refused refused) {
-      if (change instanceof CommitTransaction commit && !isCausedByDisruption(commit, refused)) {
+      if (change instanceof CommitTransaction commit && !excuseDisruption(commit, refused)) {
         bank.saw(probe(commit, refused));
       }
     } else if (!(result instanceof Result.Blocked)
@@ -125,11 +126,14 @@ final class DecisionOracle {
    * A switchover and a salvage hold commits back. A restore also cuts files, and forgets
    * transactions.
    */
-  private boolean isCausedByDisruption(CommitTransaction commit, Result.Refused refused) {
-    return (refused.code() == Code.READ_ONLY && bank.switches())
-        || (refused.code() == Code.UNAVAILABLE && restored)
-        || (refused.message().contains("was truncated") && bank.cluster.rollback.hasHappened())
-        || (refused.code() == Code.NOT_FOUND && forgotten.contains(commit.transaction()));
+  private boolean excuseDisruption(CommitTransaction commit, Result.Refused refused) {
+    boolean bySwitchover = refused.code() == Code.READ_ONLY && bank.switches();
+    boolean byRestore =
+        (refused.code() == Code.UNAVAILABLE && restored)
+            || (refused.message().contains("was truncated") && bank.cluster.rollback.hasHappened())
+            || (refused.code() == Code.NOT_FOUND && forgotten.contains(commit.transaction()));
+    return bank.checks().excuseIf(bySwitchover, Excuse.REFUSED_BY_SWITCHOVER)
+        || bank.checks().excuseIf(byRestore, Excuse.FAILED_BY_RESTORE);
   }
 
   private CoverageProbe probe(CommitTransaction commit, Result.Refused refused) {

@@ -226,10 +226,8 @@ public final class ConsumerWorkload extends SwitchableWorkload {
     } else if (failure.kind() == Failure.Kind.TRUNCATED) {
       // A restore can shorten any input, and the cursor.
       justified =
-          cluster.rollback.hasHappened()
-              || (promoted
-                  ? !name.isEmpty()
-                  : log.filter(each -> each.truncations > 0).isPresent());
+          (promoted ? !name.isEmpty() : log.filter(each -> each.truncations > 0).isPresent())
+              || checks().excuseIf(cluster.rollback.hasHappened(), Excuse.FAILED_BY_RESTORE);
       hit(promoted ? CoverageProbe.CONSUMER_AHEAD_OF_COPY : CoverageProbe.CONSUMER_TRUNCATED);
     } else if (failure.kind() == Failure.Kind.NOT_FOUND) {
       justified =
@@ -257,8 +255,8 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   void requireCausedByFaults(Failure failure) {
     boolean expected =
         failure.isTransient()
-            || isCausedBySwitchover(failure)
-            || isCausedByRollback(failure)
+            || excuseSwitchover(failure)
+            || excuseRollback(failure)
             || failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
             || failure.kind() == Failure.Kind.CORRUPT
             || (failure.kind() == Failure.Kind.UPGRADE_REQUIRED && beganAtOldLevel);
@@ -268,10 +266,13 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   }
 
   /** A read may find its file shorter, and the salvage may cut an output during a commit. */
-  private boolean isCausedByRollback(Failure failure) {
-    return cluster.rollback.hasHappened()
-        && (failure.kind() == Failure.Kind.ROLLED_BACK
-            || failure.message().contains("was truncated during the transaction"));
+  private boolean excuseRollback(Failure failure) {
+    return checks()
+        .excuseIf(
+            cluster.rollback.hasHappened()
+                && (failure.kind() == Failure.Kind.ROLLED_BACK
+                    || failure.message().contains("was truncated during the transaction")),
+            Excuse.FAILED_BY_RESTORE);
   }
 
   private void hit(CoverageProbe probe) {
@@ -383,12 +384,16 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   private void checkDeleted(Log log, Set<String> copied) {
     List<String> missing =
         log.acknowledged.stream().filter(each -> !copied.contains(each)).toList();
-    if (missing.isEmpty() || source.losses().wasRemoved(log.name)) {
+    boolean seen = missing.size() < log.acknowledged.size();
+    boolean edited = log.trimmed || log.truncations > 0;
+    if (seen && !edited) {
       hit(CoverageProbe.CONSUMER_INPUT_DELETED);
+    }
+    if (missing.isEmpty() || source.losses().wasRemoved(log.name)) {
       checks().complete(Check.CONSUMED_FILE);
-    } else if (log.trimmed || log.truncations > 0) {
+    } else if (edited) {
       checks().excuse(Excuse.INPUT_EDITED_AND_DELETED);
-    } else if (log.acknowledged.stream().noneMatch(copied::contains)) {
+    } else if (!seen) {
       checks().excuse(Excuse.INPUT_NEVER_LISTED);
     } else if (!missing.stream().allMatch(excuses::excuseMissing)) {
       run.anomaly("records of the deleted " + log.name + " were skipped silently");

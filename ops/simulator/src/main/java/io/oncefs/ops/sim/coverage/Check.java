@@ -27,6 +27,8 @@ public enum Check {
   POSTING("an acknowledged transfer or deposit was in its account, at its offset"),
   REPORTED_COMMIT("a transaction that was reported as committed was in the log"),
   REFUSED_AS_FINISHED("a shared writer's record that was refused as too late was not stored"),
+  DISRUPTED_CALL("a call succeeded during a restore or a switchover"),
+  ACCOUNT_LENGTH("an account had to keep all of a length that was seen or acknowledged"),
   LIVE_RESTORE("a restore and its salvage completed under faults and load"),
   LIVE_SWITCHOVER("a workload was switched to another site and back under faults");
 

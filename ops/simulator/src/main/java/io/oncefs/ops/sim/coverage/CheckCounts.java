@@ -32,6 +32,14 @@ public final class CheckCounts {
     excuses.merge(excuse, 1L, Long::sum);
   }
 
+  /** Counts an excused case if the excuse applies, and returns whether it does. */
+  public boolean excuseIf(boolean applies, Excuse excuse) {
+    if (applies) {
+      excuse(excuse);
+    }
+    return applies;
+  }
+
   /** Counts a case as excused if the excuse applies, and otherwise as completed. */
   public void completeUnless(boolean applies, Excuse excuse) {
     if (applies) {

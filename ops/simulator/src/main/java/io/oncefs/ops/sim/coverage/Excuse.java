@@ -92,7 +92,8 @@ public enum Excuse {
   INPUT_NEVER_LISTED(
       Check.CONSUMED_FILE,
       25,
-      "the input came and went between two listings; none of its records may be copied"),
+      "none of a deleted input was copied, so it may have come and gone between two listings; all"
+          + " lasting inputs must be complete"),
   INPUT_EDITED_AND_DELETED(
       Check.CONSUMED_FILE,
       25,
@@ -130,6 +131,16 @@ public enum Excuse {
       Check.CONSUMED_RECORD,
       10,
       "the operator's reset made the consumer read it again; the reset must have reported that"),
+  REFUSED_BY_SWITCHOVER(
+      Check.DISRUPTED_CALL, 25, "the site was read-only; no record may be lost or doubled"),
+  FAILED_BY_RESTORE(
+      Check.DISRUPTED_CALL,
+      25,
+      "a restore cut a file or held a commit back; each record must be accounted for at the end"),
+  LENGTH_ROLLED_BACK(
+      Check.ACCOUNT_LENGTH,
+      40,
+      "the length is from before the end of a salvage; the kept commits must remain"),
   RESTORE_OUTLASTED_FAULTS(
       Check.LIVE_RESTORE, 80, "the faults kept it waiting; it must complete once they have ended"),
   SWITCHOVER_OUTLASTED_FAULTS(

@@ -101,7 +101,7 @@ final class Relay extends Actor {
         failure -> {
           if (failure.kind() == Failure.Kind.FINISHED) {
             workload.atEnd(() -> requireAbsent(request, began));
-          } else if (failure.isTransient() || workload.isCausedBySwitchover(failure)) {
+          } else if (failure.isTransient() || workload.excuseSwitchover(failure)) {
             refused.run();
           } else {
             workload.require(

@@ -120,7 +120,8 @@ public final class MutantTrial {
     return killer.exitValue() == 0 ? "" : finding(output);
   }
 
-  private static String finding(Path output) throws IOException {
+  /** Returns the finding in a failed killer's output, or an empty string if it proves nothing. */
+  static String finding(Path output) throws IOException {
     List<String> lines = new ArrayList<>();
     for (String each : Files.readAllLines(output, StandardCharsets.UTF_8)) {
       if (each.startsWith("seed ")
@@ -128,6 +129,10 @@ public final class MutantTrial {
           || (!lines.isEmpty() && lines.size() < 2)) {
         lines.add(each.trim());
       }
+    }
+    // A short campaign may exceed the bound of an excuse without any mutant.
+    if (lines.isEmpty() && Files.readString(output).contains("excused too often: ")) {
+      return "";
     }
     String finding = String.join(" ", lines);
     return finding.isEmpty()

@@ -77,6 +77,15 @@ class MutantsTest {
   }
 
   @Test
+  void tooManyExcusesAloneKillNoMutant() throws IOException {
+    String excused = "excused too often: read\n";
+    Path output = scratch.resolve("output");
+    assertEquals("", MutantTrial.finding(Files.writeString(output, excused)));
+    Files.writeString(output, "seed 7 failed\n  wrong bytes\n" + excused);
+    assertEquals("seed 7 failed wrong bytes", MutantTrial.finding(output));
+  }
+
+  @Test
   void rejectsAFileWithoutAKiller() throws IOException {
     Path file = scratch.resolve("toothless.mutant");
     Files.writeString(file, "Nothing.\n", StandardCharsets.UTF_8);

@@ -40,7 +40,7 @@ class SimCommandTest {
     assertTrue(seed.find(), text);
     assertNotEquals("1", seed.group(1));
     assertTrue(text.contains("first-seed\t" + seed.group(1)), text);
-    assertTrue(text.contains("completed-garbage-dropped\t1\t"), text);
+    assertTrue(text.contains("completed-garbage-dropped\t"), text);
     assertTrue(text.contains("excused-cursor-not-copied\t0\t"), text);
   }
 

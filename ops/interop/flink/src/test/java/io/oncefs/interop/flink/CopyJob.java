@@ -8,6 +8,7 @@ import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.SimpleStringEncoder;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.MemorySize;
 import org.apache.flink.connector.file.sink.FileSink;
 import org.apache.flink.core.execution.SavepointFormatType;
 import org.apache.flink.core.fs.FileSystem;
@@ -20,17 +21,20 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.filesystem.RollingPolicy;
 import org.apache.flink.streaming.api.functions.sink.filesystem.bucketassigners.BasePathBucketAssigner;
 import org.apache.flink.streaming.api.functions.sink.filesystem.rollingpolicies.DefaultRollingPolicy;
-import org.apache.flink.streaming.api.functions.sink.filesystem.rollingpolicies.OnCheckpointRollingPolicy;
 
 /**
  * Copies lines from {@code /flink/in} to {@code /flink/out} with the connector of any release.
  *
  * <p>The arguments are the masters, the number of lines to wait for, and optionally a checkpoint. A
- * new job takes a checkpoint, and leaves its file in progress. A job that resumes from a
- * checkpoint commits the file.
+ * new job takes a checkpoint, and leaves its file in progress. A job that resumes from a checkpoint
+ * commits the file.
  */
 public final class CopyJob {
   private static final Semaphore COPIED = new Semaphore(0);
+  private static final Duration NEVER = Duration.ofDays(36_500);
+
+  /** The first checkpoint after 20 lines commits the file. */
+  private static final long FILE_BYTES = 20 * 101;
 
   private CopyJob() {}
 
@@ -38,7 +42,7 @@ public final class CopyJob {
     Configuration configuration = configuration(args[0]);
     FileSystem.initialize(configuration, null);
     boolean resumes = args.length > 2;
-    JobGraph graph = graph(configuration, args[0], resumes);
+    JobGraph graph = graph(configuration, args[0]);
     if (resumes) {
       graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(args[2]));
     }
@@ -85,14 +89,13 @@ public final class CopyJob {
     return configuration;
   }
 
-  private static JobGraph graph(Configuration configuration, String masters, boolean commits) {
+  private static JobGraph graph(Configuration configuration, String masters) {
     RollingPolicy<String, String> rolling =
-        commits
-            ? OnCheckpointRollingPolicy.build()
-            : DefaultRollingPolicy.builder()
-                .withRolloverInterval(Duration.ofDays(1))
-                .withInactivityInterval(Duration.ofDays(1))
-                .build();
+        DefaultRollingPolicy.builder()
+            .withMaxPartSize(new MemorySize(FILE_BYTES - 1))
+            .withRolloverInterval(NEVER)
+            .withInactivityInterval(NEVER)
+            .build();
     StreamExecutionEnvironment job =
         StreamExecutionEnvironment.getExecutionEnvironment(configuration).setParallelism(1);
     job.fromSource(

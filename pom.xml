@@ -100,6 +100,9 @@
     <!-- JUnit tags that do not run. The profiles "fixed", "long" and "full" change it. -->
     <excludedGroups>long,full</excludedGroups>
 
+    <!-- Keeps the tests from using the developer's own cluster. -->
+    <surefire.excludedEnvironmentVariables>ONCEFS_CONFIG,ONCEFS_CLUSTER,ONCEFS_MASTERS,ONCEFS_TLS_DIR,ONCEFS_LAUNCHER,XDG_DATA_HOME</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
     <!-- Heap of a test process; a module that starts whole clusters raises it. -->
     <test.heap>1g</test.heap>
     <!-- Most tests are too short to gain from the optimizing compiler. So is Maven itself (.mvn/jvm.config). -->
@@ -416,13 +419,6 @@
               <!-- Tells CpuReport which test process has started a server. -->
               <TEST_FORK>${project.basedir}:${surefire.forkNumber}</TEST_FORK>
             </environmentVariables>
-            <!-- Keeps the tests from using the developer's own cluster. -->
-            <excludedEnvironmentVariables>
-              <excludedEnvironmentVariable>ONCEFS_CONFIG</excludedEnvironmentVariable>
-              <excludedEnvironmentVariable>ONCEFS_MASTERS</excludedEnvironmentVariable>
-              <excludedEnvironmentVariable>ONCEFS_LAUNCHER</excludedEnvironmentVariable>
-              <excludedEnvironmentVariable>XDG_DATA_HOME</excludedEnvironmentVariable>
-            </excludedEnvironmentVariables>
             <!-- A hung test fails after some minutes with a thread dump, and each module has an overall limit.
                The limits allow for machines that are four times slower. -->
             <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class FreePorts {
   private static final int RANGES = 4;
-  private static final int COUNT = 1_150;
+  private static final int COUNT = 1_100;
   private static final int LOWEST =
       10_000 + (Integer.getInteger("oncefs.test.process", 1) - 1) % RANGES * COUNT;
   private static final AtomicInteger SEARCHES =

@@ -51,20 +51,20 @@ system() {
   local clients='**/ops/api/**/*Test,**/ops/cli/**/*Test' security='**/ops/security/**/*Test,**/ops/gateway/**/*Test'
   local named=$clients,$security
   local -A parts=([clients]=$clients [security]=$security [others]="*Test,!${named//,/,!}")
-  long_tests surefire:test -pl ops/system -DforkCount=2 "-Dtest=${parts[$1]}"
+  long_tests surefire:test -pl ops/system -DforkCount=2 -DfailIfNoTests "-Dtest=${parts[$1]}"
 }
 
-release() { long_tests failsafe:integration-test failsafe:verify -pl ops/system; }
+release() { long_tests failsafe:integration-test failsafe:verify -pl ops/system -DfailIfNoTests; }
 
-interop() { run_maven surefire:test -Pinterop -pl "ops/interop/$1" -DexcludedGroups=full,fixed; }
+interop() { run_maven surefire:test -Pinterop -pl "ops/interop/$1" -DexcludedGroups=full,fixed -DfailIfNoTests; }
 
-# Runs one test of a module in ops/interop, although it is tagged "full".
+# Runs the named tests of a module in ops/interop, although they are tagged "full".
 full_test() { run_maven surefire:test -Pinterop,full -pl "ops/interop/$1" "-Dtest=$2" -DfailIfNoTests; }
 
 lost_masters() { full_test s3 LostMastersTest; }
 encryption() { full_test s3 EncryptedImagesTest; }
 switchover() { full_test kafka MirrorFailoverTest#everyRecordIsStoredOnceThroughSwitchoversAFailoverAndAReversal; }
-spark_source() { full_test spark DriverKillTest; }
+spark_source() { full_test spark DriverKillTest,StreamOptionsTest; }
 
 upgrade() { ops/compat/upgrade-check "${releases[-1]}" ops/target/dist; }
 

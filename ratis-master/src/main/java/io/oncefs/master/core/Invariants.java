@@ -161,7 +161,7 @@ public final class Invariants {
     for (FileExtent extent : extents) {
       ChunkRow chunk = extent.chunk();
       references.merge(Reference.of(chunk.id(), file), 1L, Long::sum);
-      require(extent.start() == end, extent, " does not start at ", end);
+      require(follows(file, end, extent.start()), extent, " does not start at ", end);
       require(
           extent.span().offset() + extent.end() - extent.start() <= chunk.sealedLength(),
           extent,
@@ -193,7 +193,7 @@ public final class Invariants {
         " ends with ",
         last);
     if (!beingReclaimed) {
-      require(file.sealedLength() == end, file, " is sealed up to ", end);
+      require(follows(file, end, file.sealedLength()), file, " is sealed up to ", end);
       ChunkId inherited = last != null && last.isOpen() ? last.predecessor() : file.lastChunk();
       require(
           inherited == null || references.containsKey(Reference.of(inherited, file)),
@@ -201,6 +201,18 @@ public final class Invariants {
           " has lost the writer table in ",
           inherited);
     }
+  }
+
+  /**
+   * Returns whether a file may continue at an offset after an extent. A mirror skips the bytes that
+   * its source has trimmed. That leaves a gap before the first readable offset, until the leader
+   * has released the earlier extents.
+   */
+  private boolean follows(FileRow file, long extentEnd, long offset) {
+    return offset == extentEnd
+        || (extentEnd < offset
+            && offset <= file.edits().firstOffset()
+            && rows.rows(ChunkTables.TO_RELEASE).get(file.id()) != null);
   }
 
   /**

@@ -93,6 +93,22 @@ class MirrorsTest {
   }
 
   @Test
+  void aSkipLeavesAnEmptyExtentUntilItIsReleased() {
+    List.of(1, 2, 3).forEach(each -> state.register(each, 1));
+    placeFile(false);
+    FileId copy = find("/copy/d/f").id();
+    state.seal(state.tail(copy, null).description().chunk(), Fixture.position(2, 0), 1, 2, 3);
+
+    Fixture.status(steps(1, new MirrorStep.Trim(SOURCE, 70, 70)));
+    assertEquals(70, find("/copy/d/f").sealedLength());
+    assertEquals(1, find("/copy/d/f").chunks());
+    assertEquals(List.of(), state.read(Invariants::broken));
+
+    state.apply(new Command.ReleaseExtents(copy, 10));
+    assertEquals(0, find("/copy/d/f").chunks());
+  }
+
+  @Test
   void aCopyIsPrivateUntilItsDirectoryHasItsOwnState() {
     placeFile(false);
     assertEquals(

@@ -34,12 +34,11 @@ maven() {
 }
 
 # The seconds that the stage maven and each check of the rotation took on one machine. Only their ratios matter.
-maven_seconds=1500
+maven_seconds=1700
 rotation=(
-  system-clients:400 interop-kafka:400 mutant-0:100 lost_masters:400 modules:400 interop-hadoop:300 mutant-1:100
-  upgrade:400 system-security:400 interop-flink:300 mutant-2:100 encryption:400 release:400 interop-s3:200
-  interop-spark3:100 mutant-3:100 switchover:300 system-others:400 interop-streams:200 interop-spark:100 mutant-4:100
-  spark_source:200
+  lost_masters:400 release:400 encryption:400 upgrade:400 mutant-0:150 switchover:300 spark_source:200 system-others:300
+  interop-hadoop:150 interop-spark3:50 interop-spark:80 interop-streams:100 interop-s3:150 mutant-1:150 interop-flink:200
+  interop-kafka:300 mutant-2:150 modules:400 mutant-3:150 system-clients:260 mutant-4:150 system-security:340
 )
 
 long_tests() { run_maven "$@" -Dgroups=long -DexcludedGroups=full,fixed; }

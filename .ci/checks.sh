@@ -33,12 +33,13 @@ maven() {
     run_maven clean verify install:install -Plint,fixed,interop,peers -Dmaven.install.skip=false
 }
 
-# The seconds that the stage maven and each check of the rotation took on one machine. Only their ratios matter.
-maven_seconds=1700
+# The seconds to allow for the stage maven on a slow machine, and for each check beside another. Only their ratios matter.
+maven_seconds=1830
 rotation=(
-  lost_masters:400 release:400 encryption:400 upgrade:400 mutant-0:150 switchover:300 spark_source:200 system-others:300
-  interop-hadoop:150 interop-spark3:50 interop-spark:80 interop-streams:100 interop-s3:150 mutant-1:150 interop-flink:200
-  interop-kafka:300 mutant-2:150 modules:400 mutant-3:150 system-clients:260 mutant-4:150 system-security:340
+  lost_masters:450 release:500 interop-hadoop:300 mutant-0:300 system-clients:350 encryption:600 interop-spark3:110
+  interop-flink:450 mutant-1:300 upgrade:600 interop-streams:250 interop-spark:200 mutant-2:300 switchover:400
+  system-others:350 interop-s3:350 modules:700 mutant-3:300 spark_source:450 interop-kafka:550 system-security:450
+  mutant-4:300
 )
 
 long_tests() { run_maven "$@" -Dgroups=long -DexcludedGroups=full,fixed; }

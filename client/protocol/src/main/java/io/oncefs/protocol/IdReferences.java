@@ -17,6 +17,8 @@ public final class IdReferences {
       return List.of(stat.file());
     } else if (request instanceof MasterRequest.ListChunks list) {
       return List.of(list.file());
+    } else if (request instanceof MasterRequest.GetProperties get && get.file() != null) {
+      return List.of(get.file());
     } else if (request instanceof MasterRequest.OpenTail open) {
       return List.of(open.file());
     } else if (request instanceof TransactionChange.AddTransactionParts add) {

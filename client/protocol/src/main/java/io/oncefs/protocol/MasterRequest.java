@@ -159,9 +159,19 @@ public sealed interface MasterRequest {
     }
   }
 
-  /** Reads the attributes, retention and quota of a path. */
+  /**
+   * Reads the attributes, retention and quota of a path.
+   *
+   * @param file if set, the answer is for this file wherever it is, also in the trash. The status
+   *     of a deleted file has {@code path}. Masters before version 0.4.0 ignore it and answer for
+   *     the path, so the caller must compare the id in the reply.
+   */
   @SentBy(CLIENT)
-  record GetProperties(String path) implements Query {}
+  record GetProperties(String path, @Nullable FileId file) implements Query {
+    public GetProperties(String path) {
+      this(path, null);
+    }
+  }
 
   /**
    * Lists the snapshots, oldest first.

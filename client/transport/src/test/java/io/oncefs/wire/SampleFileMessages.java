@@ -1,5 +1,6 @@
 package io.oncefs.wire;
 
+import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.ChunkInfo;
@@ -103,6 +104,7 @@ final class SampleFileMessages {
         new DeleteIf(ID, "/f", true, new Condition(SampleValues.FILE, Condition.ANY_LENGTH)),
         new ReplaceIf(ID, "/f", "/a", new Condition(SampleValues.FILE, 7)),
         new MasterRequest.GetProperties("/f"),
+        new MasterRequest.GetProperties("/f", new FileId(7)),
         new MasterRequest.ListSnapshots(5, 10),
         new MasterRequest.ListQuotas(6),
         new MasterRequest.ListRetentions(7),

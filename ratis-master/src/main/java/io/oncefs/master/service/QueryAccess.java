@@ -67,6 +67,11 @@ final class QueryAccess {
     } else if (request instanceof MasterRequest.ListChunks list) {
       // Like stat, which needs the list to find a file's length. The chunk tokens guard the bytes.
       check.reach(list.file());
+    } else if (request instanceof MasterRequest.GetProperties get && get.file() != null) {
+      Permission permission = check.reach(get.file());
+      check.require(
+          permission != null && permission.allows(check.user(), Permission.READ),
+          "needs r on " + get.file());
     } else if (request instanceof MasterRequest.DescribeChunk describe) {
       FileId file = fileOf(describe.chunk());
       check.require(file != null && check.reach(file) != null, "may not use " + describe.chunk());
@@ -100,7 +105,7 @@ final class QueryAccess {
     } else if (request instanceof MasterRequest.ListDirectory list) {
       return list.path();
     } else if (request instanceof MasterRequest.GetProperties get) {
-      return get.path();
+      return get.file() == null ? get.path() : null;
     }
     return request instanceof MasterRequest.GetPermission get ? get.path() : null;
   }

@@ -127,13 +127,9 @@ final class TableQueries {
     } else if (query instanceof MasterRequest.ListTrash list) {
       return listTrash(rows, list);
     } else if (query instanceof MasterRequest.GetProperties get) {
-      return atPath(
-          rows,
-          get.path(),
-          row ->
-              new MasterReply.Properties(
-                  new RevisionIndex(rows).status(get.path(), row),
-                  new PropertyIndex(rows).of(row)));
+      return get.file() == null
+          ? atPath(rows, get.path(), row -> properties(rows, get.path(), row))
+          : propertiesById(rows, get.file(), get.path());
     } else if (query instanceof MasterRequest.GetPermission get) {
       return atPath(
           rows, get.path(), row -> new MasterReply.Permissions(new PermissionIndex(rows).of(row)));
@@ -177,6 +173,19 @@ final class TableQueries {
       return ReplyFactory.failed(incomplete);
     }
     return walk.found() == null ? ReplyFactory.failed(walk.refusal()) : reply.apply(walk.deepest());
+  }
+
+  private static MasterReply propertiesById(RowSource rows, FileId file, String pathIfDeleted) {
+    FileTree tree = new FileTree(rows);
+    FileRow row = tree.row(file);
+    return row == null || !isReadable(rows, tree.topOf(file), true)
+        ? noSuchFile(file)
+        : properties(rows, Objects.requireNonNullElse(tree.pathOf(file), pathIfDeleted), row);
+  }
+
+  private static MasterReply properties(RowSource rows, String path, FileRow row) {
+    return new MasterReply.Properties(
+        new RevisionIndex(rows).status(path, row), new PropertyIndex(rows).of(row));
   }
 
   private static MasterReply listSnapshots(RowSource rows, MasterRequest.ListSnapshots request) {

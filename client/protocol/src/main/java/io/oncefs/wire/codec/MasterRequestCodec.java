@@ -142,7 +142,7 @@ public final class MasterRequestCodec {
               .setChunk(report.chunk().value())
               .setStore(ValueCodec.write(report.store().id())));
     } else if (request instanceof MasterRequest.GetProperties get) {
-      call.setGetProperties(StatRequest.newBuilder().setPath(get.path()));
+      call.setGetProperties(write(get));
     } else if (request instanceof MasterRequest.ListSnapshots list) {
       call.setListSnapshots(
           ListSnapshotsRequest.newBuilder().setStartAfter(list.startAfter()).setMax(list.max()));
@@ -242,8 +242,7 @@ public final class MasterRequestCodec {
           new MasterRequest.RaiseFeatureLevel(FeatureLevel.of(call.getRaiseFeatureLevel()));
       case REPORT_DAMAGE -> read(call.getReportDamage());
       case LIST_TRASH -> TrashCodec.read(call.getListTrash());
-      case GET_PROPERTIES ->
-          new MasterRequest.GetProperties(FieldChecks.path(call.getGetProperties().getPath()));
+      case GET_PROPERTIES -> readGetProperties(call.getGetProperties());
       case LIST_SNAPSHOTS ->
           new MasterRequest.ListSnapshots(
               FieldChecks.within(
@@ -302,6 +301,19 @@ public final class MasterRequestCodec {
         FieldChecks.path(list.getPath()),
         FieldChecks.text(Limits.NAME_BYTES_MAX, "name to start after", list.getStartAfter()),
         FieldChecks.within(1, Limits.PAGE_MAX, "list_directory.max", list.getMax()));
+  }
+
+  private static StatRequest write(MasterRequest.GetProperties get) {
+    FileId file = get.file();
+    return StatRequest.newBuilder()
+        .setPath(get.path())
+        .setFile(file == null ? 0 : file.value())
+        .build();
+  }
+
+  private static MasterRequest readGetProperties(StatRequest get) {
+    return new MasterRequest.GetProperties(
+        FieldChecks.path(get.getPath()), get.getFile() == 0 ? null : new FileId(get.getFile()));
   }
 
   private static ListChunksRequest write(ListChunks list) {

@@ -3,6 +3,7 @@ package io.oncefs.ops.security;
 import static io.oncefs.ops.security.SecureCluster.mode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.Appender;
@@ -13,6 +14,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
@@ -80,6 +82,7 @@ class FileHandlesTest {
     MasterRequest.Query list = new MasterRequest.ListChunks(file, 0, 1, true);
 
     assertRefused(ask(list));
+    assertRefused(ask(new MasterRequest.GetProperties("/open", file)));
     assertRefused(ask(new MasterRequest.Witnessed(list)));
     assertRefused(ask(new MasterRequest.DescribeChunk(chunk)));
     assertRefused(ask(new MasterRequest.OpenTail(file, null, null)));
@@ -124,6 +127,36 @@ class FileHandlesTest {
     }
     restartMaster();
     assertEquals("/hidden/stays", bob.stat(stays).path());
+  }
+
+  @Test
+  void propertiesByIdFollowAFileIntoTheTrashIfTheUserMayReadIt() throws Exception {
+    FileId file = new FileId(shared("/open/tree/first"));
+    alice.setAttribute("/open/tree/first", "colour", new byte[1]);
+    MasterRequest get = new MasterRequest.GetProperties("/open/tree/first", file);
+    bob.stat("/open/tree/first");
+    alice.rename("/open/tree/first", "/open/tree/second");
+    shared("/open/tree/first");
+    assertProperties("/open/tree/second", file, ask(get));
+
+    for (String closed : List.of("/open/tree", "/open/tree/second")) {
+      alice.chmod(closed, mode("722"));
+      String refusal = ask(get).toString();
+      assertTrue(refusal.contains("PERMISSION_DENIED") && !refusal.contains("second"), refusal);
+      alice.chmod(closed, mode("755"));
+    }
+
+    alice.delete("/open/tree", true);
+    assertProperties("/open/tree/first", file, ask(get));
+    alice.emptyTrash("/open/tree");
+    assertTrue(ask(get).toString().contains("NOT_FOUND"));
+  }
+
+  private static void assertProperties(String path, FileId file, Object reply) {
+    MasterReply.Properties found = assertInstanceOf(MasterReply.Properties.class, reply);
+    assertEquals(path, found.status().path());
+    assertEquals(file, found.status().file());
+    assertEquals("colour", found.properties().attributes().get(0).name());
   }
 
   /** A new master knows only the handles that clients present. */

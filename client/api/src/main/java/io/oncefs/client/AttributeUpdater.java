@@ -1,7 +1,6 @@
 package io.oncefs.client;
 
 import io.oncefs.protocol.FileChange.Condition;
-import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.UpdateAttributes;
 import io.oncefs.protocol.file.FileProperties.Attribute;
 import io.oncefs.protocol.file.FileStatus;
@@ -38,13 +37,15 @@ final class AttributeUpdater {
     FileStatus status =
         atOnce.attempt(
             () ->
-                namespace.change(
-                    request ->
+                properties.changeAttributes(
+                    update.set(),
+                    update.remove(),
+                    (request, remove) ->
                         new UpdateAttributes(
                             request,
                             update.path(),
                             update.set(),
-                            update.remove(),
+                            remove,
                             update.removePrefix(),
                             update.touch(),
                             update.contentAttribute(),
@@ -64,15 +65,14 @@ final class AttributeUpdater {
     if (condition != null) {
       require(condition, path);
     }
-    FileStatus status =
-        namespace.change(request -> new SetAttributes(request, path, update.set(), remove));
+    FileStatus status = properties.setAttributes(path, update.set(), remove);
     status = update.touch() ? namespace.touch(path) : status;
     Attribute content = update.contentAttribute();
     if (content != null && condition != null) {
       // The value names the expected file and length, so it is void if they have changed meanwhile.
       List<Attribute> bound =
           List.of(content.boundTo(condition.file(), condition.length(), status.modifiedMillis()));
-      namespace.change(request -> new SetAttributes(request, path, bound, List.of()));
+      properties.setAttributes(path, bound, List.of());
     }
     return status;
   }

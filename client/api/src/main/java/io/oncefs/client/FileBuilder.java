@@ -20,6 +20,7 @@ public final class FileBuilder {
   private FileSettings settings = FileSettings.DEFAULT;
   private boolean parents = true;
   private boolean overwrite;
+  private boolean endsRecord = true;
   private NewFileSpec.@Nullable ContentAttribute contentAttribute;
   private @Nullable String temporaryPath;
   private @Nullable Integer mode;
@@ -104,6 +105,15 @@ public final class FileBuilder {
   }
 
   /**
+   * Sets whether the end of a {@link #put} {@linkplain OnceFs#endRecord(long, long, byte[]) ends a
+   * record}. The default is true. Pass false if appends will continue the last line.
+   */
+  public FileBuilder endsRecord(boolean endsRecord) {
+    this.endsRecord = endsRecord;
+    return this;
+  }
+
+  /**
    * Creates the file empty.
    *
    * @throws AlreadyExists if the path exists
@@ -152,6 +162,7 @@ public final class FileBuilder {
         overwrite,
         temporaryPath,
         mode,
-        maxUnacked);
+        maxUnacked,
+        endsRecord);
   }
 }

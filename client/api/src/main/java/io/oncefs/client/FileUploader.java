@@ -1,5 +1,6 @@
 package io.oncefs.client;
 
+import io.oncefs.client.core.LastBytes;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -36,6 +37,7 @@ final class FileUploader {
    */
   private static final int SEALS_MAX = 3;
 
+  private static final int COPY_BYTES = 16 << 10;
   private static final int NEW_FILE_MODE = 0b110_100_100;
 
   /**
@@ -54,6 +56,7 @@ final class FileUploader {
   private final TailSealer sealer;
   private final FileCreator creator;
   private final PropertyClient properties;
+  private final RecordEndWriter recordEnds;
   private final NewerRequest small;
 
   FileUploader(
@@ -65,6 +68,7 @@ final class FileUploader {
       TailSealer sealer,
       FileCreator creator,
       PropertyClient properties,
+      RecordEndWriter recordEnds,
       Clock clock) {
     this.namespace = namespace;
     this.security = security;
@@ -75,6 +79,7 @@ final class FileUploader {
     this.sealer = sealer;
     this.creator = creator;
     this.properties = properties;
+    this.recordEnds = recordEnds;
     this.small = new NewerRequest(clock);
   }
 
@@ -104,9 +109,11 @@ final class FileUploader {
     if (file.mode() != null || content.length() > Limits.SMALL_FILE_BYTES_MAX) {
       return null;
     }
-    List<Attribute> attributes = PropertyClient.checked(file.attributes());
+    List<Attribute> given = PropertyClient.checked(file.attributes());
     NewFileSpec.ContentAttribute late = file.contentAttribute();
     Attribute described = late == null ? null : late.get();
+    List<Attribute> attributes =
+        file.endsRecord() ? RecordEndWriter.withEnd(given, described, content) : given;
     return request ->
         new PutFile(
             request,
@@ -148,13 +155,20 @@ final class FileUploader {
       setAttributes(temporary, PropertyClient.checked(file.attributes()));
     }
     long length = head.length();
+    LastBytes last = new LastBytes();
     AppenderBuilder appender = appenders.at(temporary.path()).create(false);
     if (file.maxUnacked() != null) {
       appender.maxUnacked(file.maxUnacked());
     }
     try (AppendStream out = appender.open().outputStream()) {
       out.write(head.array(), head.arrayOffset(), head.length());
-      length += rest.transferTo(out);
+      last.add(head.array(), head.arrayOffset(), head.length());
+      byte[] buffer = new byte[COPY_BYTES];
+      for (int count = rest.read(buffer); count >= 0; count = rest.read(buffer)) {
+        out.write(buffer, 0, count);
+        last.add(buffer, 0, count);
+        length += count;
+      }
     }
     FileStatus sealed = seal(temporary.id(), length);
     if (sealed.sealedLength() != length) {
@@ -173,6 +187,9 @@ final class FileUploader {
     if (late != null) {
       setAttributes(
           temporary, List.of(late.get().boundTo(sealed.file(), length, sealed.modifiedMillis())));
+    }
+    if (file.endsRecord()) {
+      recordEnds.set(temporary.path(), length, Slice.of(last.toBytes()));
     }
   }
 

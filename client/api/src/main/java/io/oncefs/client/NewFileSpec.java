@@ -22,7 +22,8 @@ record NewFileSpec(
     boolean overwrite,
     @Nullable String temporaryPath,
     @Nullable Integer mode,
-    @Nullable Long maxUnacked) {
+    @Nullable Long maxUnacked,
+    boolean endsRecord) {
   /** An attribute whose value is known once the content has been read. */
   record ContentAttribute(String name, Supplier<byte[]> value) {
     Attribute get() throws OnceFsException {

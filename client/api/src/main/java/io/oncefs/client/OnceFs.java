@@ -1,7 +1,9 @@
 package io.oncefs.client;
 
 import io.oncefs.client.core.FeedCursor;
+import io.oncefs.client.core.RecordEnds;
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Checks;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterId;
@@ -19,7 +21,9 @@ import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.runtime.Host;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +84,7 @@ public final class OnceFs implements AutoCloseable {
   private final AttributeUpdater updater;
   private final FileCopier copier;
   private final FileUploader uploader;
+  private final RecordEndWriter recordEnds;
   private final TailSealer sealer;
   private final PropertyClient properties;
   private final SecurityClient security;
@@ -110,6 +115,7 @@ public final class OnceFs implements AutoCloseable {
     this.creator = new FileCreator(namespace, security, editor, temporaries, host.clock());
     this.updater = new AttributeUpdater(namespace, properties, host.clock());
     this.copier = new FileCopier(creator, security, editor, temporaries);
+    this.recordEnds = new RecordEndWriter(namespace, security, properties, updater);
     this.uploader =
         new FileUploader(
             namespace,
@@ -120,6 +126,7 @@ public final class OnceFs implements AutoCloseable {
             sealer,
             creator,
             properties,
+            recordEnds,
             host.clock());
     this.snapshots = new SnapshotClient(session, namespace);
     this.usage = new UsageClient(session);
@@ -1111,7 +1118,7 @@ public final class OnceFs implements AutoCloseable {
    */
   public void setAttribute(String path, String name, byte[] value) throws OnceFsException {
     List<Attribute> set = PropertyClient.checked(Map.of(name, value));
-    properties.set(path, (request, at) -> new SetAttributes(request, at, set, List.of()));
+    properties.setAttributes(TextChecks.path(path), set, List.of());
   }
 
   /**
@@ -1122,6 +1129,42 @@ public final class OnceFs implements AutoCloseable {
   public void removeAttribute(String path, String name) throws OnceFsException {
     List<String> remove = List.of(PropertyClient.checkedName(name));
     properties.set(path, (request, at) -> new SetAttributes(request, at, List.of(), remove));
+  }
+
+  /**
+   * Marks the end of a write as the end of a record, so that readers of lines deliver a last line
+   * that has no line feed. {@link FileBuilder#put} does so by itself. Call it when the bytes are
+   * durable, and from one writer of the file at a time.
+   *
+   * <p>Nothing is marked if the write ends with a line feed, at feature level 1, if the file is
+   * deleted or has no room for another attribute, or without the permission to read and write it.
+   *
+   * @param id the file's {@linkplain FileInfo#id id}
+   * @param offset the offset after the last byte of the write
+   * @param last the last bytes of the write, of which at most 32 are used. The mark holds only
+   *     while the file has them before the offset.
+   * @throws IllegalArgumentException if there are more bytes than fit before the offset
+   */
+  public void endRecord(long id, long offset, byte[] last) throws OnceFsException {
+    Checks.argument(last.length <= offset, "%s bytes cannot end at offset %s", last.length, offset);
+    recordEnds.add(NamespaceClient.fileId(id), offset, Slice.of(last));
+  }
+
+  /**
+   * Like {@link #endRecord(long, long, byte[])} at the length in this status, but reads the last
+   * bytes from the file.
+   */
+  public void endRecord(FileInfo file) throws IOException {
+    long from = Math.max(file.firstOffset(), file.length() - RecordEnds.TAIL_BYTES);
+    ByteBuffer last = ByteBuffer.allocate((int) (file.length() - from));
+    try (ReadChannel channel = channel(file)) {
+      if (channel.read(last, from) < last.capacity()) {
+        return;
+      }
+    } catch (NotFound | PermissionDenied | Trimmed unreadable) {
+      return;
+    }
+    endRecord(file.id(), file.length(), last.array());
   }
 
   /** Returns a builder for several changes to the attributes of a path, which are made together. */

@@ -1,5 +1,7 @@
 package io.oncefs.client;
 
+import io.oncefs.client.core.ReaderMarks;
+import io.oncefs.client.core.RecordEnds;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -9,6 +11,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** Reads and sets attributes, retention and quotas. */
 final class PropertyClient {
@@ -53,7 +57,49 @@ final class PropertyClient {
   Map<String, byte[]> attributes(String path) throws OnceFsException {
     Map<String, byte[]> attributes = new TreeMap<>();
     get(path).attributes().forEach(each -> attributes.put(each.name(), each.value().toBytes()));
+    ReaderMarks.NAMES.forEach(attributes::remove);
     return attributes;
+  }
+
+  RecordEnds recordEnds(String path) throws OnceFsException {
+    return get(path).attributes().stream()
+        .filter(each -> each.name().equals(RecordEnds.ATTRIBUTE))
+        .map(each -> RecordEnds.parse(each.value()))
+        .findAny()
+        .orElse(RecordEnds.NONE);
+  }
+
+  /**
+   * Sends a change of attributes. If it exceeds a limit, it is repeated so that it also removes
+   * {@link ReaderMarks}. A refused change removes nothing.
+   *
+   * @param change builds the request from the names to remove
+   */
+  FileStatus changeAttributes(
+      List<Attribute> set,
+      List<String> remove,
+      BiFunction<RequestId, List<String>, MasterRequest.Change> change)
+      throws OnceFsException {
+    boolean setsMark = set.stream().anyMatch(each -> ReaderMarks.NAMES.contains(each.name()));
+    for (int marks = 0; ; marks++) {
+      List<String> names =
+          Stream.concat(remove.stream(), ReaderMarks.NAMES.stream().limit(marks)).toList();
+      try {
+        return namespace.change(request -> change.apply(request, names));
+      } catch (LimitExceeded full) {
+        if (setsMark
+            || marks == ReaderMarks.NAMES.size()
+            || names.size() >= Limits.ATTRIBUTES_MAX) {
+          throw full;
+        }
+      }
+    }
+  }
+
+  FileStatus setAttributes(String path, List<Attribute> set, List<String> remove)
+      throws OnceFsException {
+    return changeAttributes(
+        set, remove, (request, names) -> new FileChange.SetAttributes(request, path, set, names));
   }
 
   Map<String, byte[]> attributeOfEach(List<String> paths, String name) throws OnceFsException {

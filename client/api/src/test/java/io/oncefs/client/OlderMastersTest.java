@@ -28,7 +28,9 @@ class OlderMastersTest {
   private MasterReply master(MasterRequest request) {
     FileStatus status =
         new FileStatus("/f", new FileId(2), false, 0, false, 0, 5, 7, FileOptions.DEFAULT);
-    if (request instanceof MasterRequest.GetProperties) {
+    if (request instanceof MasterRequest.WhoAmI) {
+      return new MasterReply.Caller("", "admin", List.of(), "none", 1);
+    } else if (request instanceof MasterRequest.GetProperties) {
       List<FileProperties.Attribute> attributes =
           List.of(
               new FileProperties.Attribute("other", Slice.EMPTY),
@@ -89,5 +91,12 @@ class OlderMastersTest {
     assertEquals(
         List.of("refused", "set [p.new], remove [p.old]", "Touch", "set [digest], remove []"),
         changes);
+  }
+
+  @Test
+  void endingARecordDoesNotRaiseTheFeatureLevel() throws Exception {
+    fs.endRecord(fs.newFile("/f").create().id(), 1, new byte[1]);
+
+    assertEquals(List.of(), changes);
   }
 }

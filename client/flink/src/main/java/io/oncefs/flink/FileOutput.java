@@ -5,6 +5,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.core.LastBytes;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;
@@ -26,6 +27,7 @@ final class FileOutput extends FSDataOutputStream {
   private final FileInfo file;
   private final Appender appender;
   private final int recordBytes;
+  private final LastBytes last = new LastBytes();
   private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
   private int buffered;
   private long sent;
@@ -114,6 +116,7 @@ final class FileOutput extends FSDataOutputStream {
       waiting = false;
     }
     lastSequence = nextSequence++;
+    last.add(buffer, 0, buffered);
     sent += buffered;
     buffered = 0;
   }
@@ -133,8 +136,8 @@ final class FileOutput extends FSDataOutputStream {
   }
 
   /**
-   * Syncs the file and seals its last chunk, which would count against quotas at its full size. If
-   * another thread is waiting for the cluster, this cancels it and fails.
+   * Syncs the file, ends its last record and seals its last chunk, which would count against quotas
+   * at its full size. If another thread is waiting for the cluster, this cancels it and fails.
    */
   @Override
   public void close() throws IOException {
@@ -152,6 +155,12 @@ final class FileOutput extends FSDataOutputStream {
     sync();
     abort();
     try {
+      if (sent > file.length()) {
+        client.endRecord(file.id(), sent, last.toBytes());
+      } else if (sent > 0) {
+        // The stream was resumed, and has written nothing since.
+        client.endRecord(file);
+      }
       client.seal(file.id());
     } catch (OnceFsException failed) {
       throw fail(failed);

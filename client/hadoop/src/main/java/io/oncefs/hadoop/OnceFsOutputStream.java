@@ -1,11 +1,14 @@
 package io.oncefs.hadoop;
 
 import io.oncefs.client.Appender;
+import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.QuotaExceeded;
+import io.oncefs.client.Resolution;
 import io.oncefs.client.WriterExpired;
 import io.oncefs.client.WriterFenced;
+import io.oncefs.client.core.LastBytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Locale;
@@ -31,6 +34,8 @@ final class OnceFsOutputStream extends OutputStream
 
   private final Session session;
   private final String path;
+  private final long fileId;
+  private final long start;
   private final Appender appender;
   private final OutputStream out;
   private final Errors.Action sync;
@@ -38,6 +43,7 @@ final class OnceFsOutputStream extends OutputStream
   private final Set<OnceFsOutputStream> open;
   private final AtomicLong bytesWritten = new AtomicLong();
   private final byte[] oneByte = new byte[1];
+  private final LastBytes last = new LastBytes();
   private boolean closed;
 
   /** The failure to close a stream that was fenced after all its bytes were stored. */
@@ -54,6 +60,7 @@ final class OnceFsOutputStream extends OutputStream
   }
 
   /**
+   * @param start the length of the file before the stream's first byte
    * @param out writes through the appender, and closes it
    * @param sync waits until all that was written to {@code out} is durable
    * @param afterClose runs if {@code out} was closed without a failure
@@ -61,14 +68,17 @@ final class OnceFsOutputStream extends OutputStream
    */
   OnceFsOutputStream(
       Session session,
-      String path,
+      FileInfo file,
+      long start,
       Appender appender,
       OutputStream out,
       Errors.Action sync,
       Errors.Action afterClose,
       Set<OnceFsOutputStream> open) {
     this.session = session;
-    this.path = path;
+    this.path = file.path();
+    this.fileId = file.id();
+    this.start = start;
     this.appender = appender;
     this.out = out;
     this.sync = sync;
@@ -87,6 +97,7 @@ final class OnceFsOutputStream extends OutputStream
     checkOpen();
     session.run(path, () -> out.write(bytes, offset, length));
     bytesWritten.addAndGet(length);
+    last.add(bytes, offset, length);
   }
 
   /** Does nothing on a closed stream, because wrappers flush when they are closed. */
@@ -119,6 +130,7 @@ final class OnceFsOutputStream extends OutputStream
   }
 
   private void syncAndClose() throws IOException {
+    long end = -1;
     try (out) {
       appender.flush();
       long acknowledged = appender.lastSequence();
@@ -127,6 +139,38 @@ final class OnceFsOutputStream extends OutputStream
       if (appender.lastSequence() == acknowledged) {
         checkLease();
       }
+      if (last.endsWithinLine()) {
+        end = findEnd();
+      }
+    }
+    if (end >= bytesWritten.get()) {
+      endRecord(end);
+    }
+  }
+
+  /** Returns the offset after the stream's last byte, or -1 if it is unknown. */
+  private long findEnd() {
+    if (start == 0) {
+      return bytesWritten.get();
+    }
+    try {
+      // Other writers may have appended since the stream was opened.
+      return appender.resolve(appender.lastSequence()) instanceof Resolution.Committed record
+              && !record.truncated()
+          ? record.offset() + record.length()
+          : -1;
+    } catch (OnceFsException failed) {
+      LOG.debug("assuming that {} has had no other writer", path, failed);
+      return start + bytesWritten.get();
+    }
+  }
+
+  /** The bytes are durable already, so a failure of the cluster is only logged. */
+  private void endRecord(long end) throws IOException {
+    try {
+      session.client().endRecord(fileId, end, last.toBytes());
+    } catch (OnceFsException failed) {
+      LOG.warn("{} is complete, but its last record is not ended: {}", path, failed.toString());
     }
   }
 

@@ -238,12 +238,12 @@ final class OutputStreams implements Closeable {
     if (request.writer() == null) {
       AppendStream out = appender.outputStream();
       stream =
-          new OnceFsOutputStream(session, file.path(), appender, out, out::sync, afterClose, open);
+          new OnceFsOutputStream(session, file, length, appender, out, out::sync, afterClose, open);
     } else {
       RepeatableOutput out = new RepeatableOutput(appender, file.chunkBytes());
-      stream =
-          new OnceFsOutputStream(session, file.path(), appender, out, out::sync, afterClose, open);
       length = Math.max(0, length - out.storedBytes());
+      stream =
+          new OnceFsOutputStream(session, file, length, appender, out, out::sync, afterClose, open);
     }
     open.add(stream);
     return new FSDataOutputStream(stream, statistics, length);

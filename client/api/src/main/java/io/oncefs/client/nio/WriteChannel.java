@@ -8,6 +8,7 @@ import io.oncefs.client.IsADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.core.LastBytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -29,8 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>With {@code APPEND}, a write of up to 1 MiB is one record, so other writers cannot split it.
  * Otherwise writes are buffered, and are stored only at the channel's position: they fail if
- * another writer has moved the end of the file. Closing then seals the last chunk, because most
- * files are never appended to.
+ * another writer has moved the end of the file. Closing then ends the last record, and seals the
+ * last chunk, because most files are never appended to.
  */
 final class WriteChannel implements SeekableByteChannel {
   private static final Logger LOG = LoggerFactory.getLogger(WriteChannel.class);
@@ -50,6 +51,10 @@ final class WriteChannel implements SeekableByteChannel {
    */
   private final @Nullable Integer finalMode;
 
+  /** The last bytes that were written, which end at {@link #writtenTo}. */
+  private LastBytes last = new LastBytes();
+
+  private long writtenTo;
   private boolean modeWidened;
 
   private long position;
@@ -179,12 +184,15 @@ final class WriteChannel implements SeekableByteChannel {
     }
     if (count > 0) {
       widenMode();
+      last = position == writtenTo ? last : new LastBytes();
+      writtenTo = position + count;
     }
     try {
       while (source.hasRemaining()) {
         byte[] bytes = new byte[Math.min(COPY_BYTES, source.remaining())];
         source.get(bytes);
         out.write(bytes, 0, bytes.length);
+        last.add(bytes, 0, bytes.length);
       }
       if (complete && options.sync()) {
         out.sync();
@@ -297,6 +305,9 @@ final class WriteChannel implements SeekableByteChannel {
   /** The bytes are durable already, so this fails only if the file was deleted. */
   private void seal(OnceFs fs) throws NotFound {
     try {
+      if (writtenTo == end) {
+        fs.endRecord(id, end, last.toBytes());
+      }
       fs.seal(id);
     } catch (NotFound deleted) {
       throw deleted;

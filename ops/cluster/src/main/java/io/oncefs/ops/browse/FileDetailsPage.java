@@ -1,5 +1,6 @@
 package io.oncefs.ops.browse;
 
+import io.oncefs.client.core.ReaderMarks;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.view.MasterView;
@@ -57,7 +58,10 @@ final class FileDetailsPage extends CallerPage {
             file.access().name(),
             properties.retention(),
             properties.retentionPath(),
-            properties.attributes().stream().map(FileProperties.Attribute::name).toList()));
+            properties.attributes().stream()
+                .map(FileProperties.Attribute::name)
+                .filter(name -> !ReaderMarks.NAMES.contains(name))
+                .toList()));
   }
 
   /** Looks up {@code ?path=}. The master answers only if the caller may read it. */

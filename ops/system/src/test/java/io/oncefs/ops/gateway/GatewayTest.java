@@ -16,6 +16,8 @@ import com.google.common.hash.Hashing;
 import io.oncefs.client.Appender;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.core.RecordEnds;
+import io.oncefs.common.Slice;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.AdminGuard;
@@ -1204,5 +1206,45 @@ class GatewayTest {
     s3.createBucket(it -> it.bucket("pages"));
     assertError("NoSuchCORSConfiguration", () -> s3.getBucketCors(it -> it.bucket("pages")));
     assertEquals(forbidden, statusOf(preflight("pages", app, "GET", "")));
+  }
+
+  @Test
+  void theEndOfAnUploadEndsARecordButThatOfAPartOrAnAppendDoesNot() throws IOException {
+    s3.putObject(put -> put.bucket(B).key("ends/put"), RequestBody.fromString("a\nb"));
+    s3.copyObject(
+        copy ->
+            copy.sourceBucket(B)
+                .sourceKey("ends/put")
+                .destinationBucket(B)
+                .destinationKey("ends/copy")
+                .metadataDirective("REPLACE"));
+    s3.putObject(
+        put -> put.bucket(B).key("ends/log").writeOffsetBytes(0L), RequestBody.fromString("a"));
+    String id = s3.createMultipartUpload(each -> each.bucket(B).key("ends/parts")).uploadId();
+    List<CompletedPart> parts = new ArrayList<>();
+    for (byte[] bytes : List.of(PART, new byte[1])) {
+      int number = parts.size() + 1;
+      String etag =
+          s3.uploadPart(
+                  part -> part.bucket(B).key("ends/parts").uploadId(id).partNumber(number),
+                  RequestBody.fromBytes(bytes))
+              .eTag();
+      parts.add(CompletedPart.builder().partNumber(number).eTag(etag).build());
+    }
+    s3.completeMultipartUpload(
+        each ->
+            each.bucket(B).key("ends/parts").uploadId(id).multipartUpload(all -> all.parts(parts)));
+
+    assertEquals(List.of(3L), recordEnds("ends/put"));
+    assertEquals(List.of(3L), recordEnds("ends/copy"));
+    assertEquals(List.of(), recordEnds("ends/log"));
+    assertEquals(List.of(PART.length + 1L), recordEnds("ends/parts"));
+  }
+
+  private static List<Long> recordEnds(String name) throws IOException {
+    return fs.attributeOfEach(List.of("/" + B + "/" + name), RecordEnds.ATTRIBUTE).values().stream()
+        .flatMap(each -> RecordEnds.parse(Slice.of(each)).ends().stream())
+        .map(RecordEnds.End::offset)
+        .toList();
   }
 }

@@ -246,7 +246,8 @@ public final class MultipartUploads {
     String part = directory(upload.id()) + "/" + number;
     PartQuotas quotas = new PartQuotas(fs, upload.object());
     quotas.require(() -> bytesByTarget(upload), part, content.length());
-    try (FileUpload file = staging.upload(part, content, attributes, true)) {
+    try (FileUpload file =
+        staging.newFile(part, content, attributes, true).endsRecord(false).upload()) {
       file.write(content);
       file.publish();
     } catch (Trimmed byRetention) {
@@ -413,6 +414,7 @@ public final class MultipartUploads {
       digests.store(fs, file);
       fs.setAttribute(
           whole, PartLayout.ATTRIBUTE, PartLayout.of(upload, parts).encode(digests.etag()));
+      fs.endRecord(file);
       // Cloning many parts takes a while, in which the bucket may have been deleted.
       objects.publish(
           whole, get(upload.object(), upload.id()).object(), conditions, sourcesOf(upload));

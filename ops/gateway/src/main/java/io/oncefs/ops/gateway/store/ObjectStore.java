@@ -183,7 +183,7 @@ public final class ObjectStore {
       ObjectPath object, Content content, Map<String, String> headers, Preconditions conditions)
       throws IOException {
     boolean overwrite = conditions.ifMatch() != null || conditions.ifNoneMatch() == null;
-    try (FileUpload upload = staging.upload(object.path(), content, headers, overwrite)) {
+    try (FileUpload upload = staging.newFile(object.path(), content, headers, overwrite).upload()) {
       upload.write(content);
       withParent(
           object,

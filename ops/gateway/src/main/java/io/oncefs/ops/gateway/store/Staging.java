@@ -2,8 +2,8 @@ package io.oncefs.ops.gateway.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.client.FileBuilder;
 import io.oncefs.client.FileInfo;
-import io.oncefs.client.FileUpload;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -47,17 +47,17 @@ public final class Staging {
   }
 
   /**
-   * Begins to replace or create a file with content, its headers and its digests. Its directory
+   * Prepares to replace or create a file with content, its headers and its digests. Its directory
    * must exist.
    */
-  FileUpload upload(String path, Content content, Map<String, String> headers, boolean overwrite) {
+  FileBuilder newFile(
+      String path, Content content, Map<String, String> headers, boolean overwrite) {
     return ObjectInfo.withHeaders(fs.newFile(path), headers)
         .contentAttribute(Digests.ATTRIBUTE, () -> content.digests().text().getBytes(UTF_8))
         .temporaryPath(newPath())
         .maxUnacked(content.windowBytes())
         .parents(false)
-        .overwrite(overwrite)
-        .upload();
+        .overwrite(overwrite);
   }
 
   /** A retention on the root directory also trims staged files. */

@@ -168,7 +168,7 @@ public final class StreamCreation {
       OnceFs fs, String path, String finalPath, Request request, byte[] body) throws IOException {
     StreamConfig config = configOf(request);
     byte[] bytes = encode(config.type(), body);
-    FileBuilder file = fs.newFile(path);
+    FileBuilder file = fs.newFile(path).endsRecord(false);
     config.toAttributes(finalPath).forEach(file::attribute);
     FileInfo unused = bytes.length == 0 ? file.create() : file.put(new ByteArrayInputStream(bytes));
     return config;

@@ -51,6 +51,15 @@ class FileOperationsTest {
   }
 
   @Test
+  void closingAFileWithinALineEndsARecord() throws Exception {
+    write(file, WriteMode.NO_OVERWRITE, "a\nbc");
+
+    String path = file.getPath();
+    byte[] ends = Deployment.ADMIN.attributeOfEach(List.of(path), "oncefs.record-ends").get(path);
+    assertTrue(new String(ends, UTF_8).startsWith("4:2:"));
+  }
+
+  @Test
   void theFileSystemComesFromThePlugin() throws Exception {
     assertNotSame(
         getClass().getClassLoader(), fs.createRecoverableWriter().getClass().getClassLoader());

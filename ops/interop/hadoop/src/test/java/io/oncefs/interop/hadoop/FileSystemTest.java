@@ -93,6 +93,30 @@ class FileSystemTest {
   }
 
   @Test
+  void closingAStreamWithinALineEndsARecord() throws Exception {
+    String path = file.toUri().getPath();
+    write(file, "a\nb");
+    try (OnceFs client = SharedCluster.get().client()) {
+      try (FSDataOutputStream out = appendAs("job")) {
+        client.append(path, "other\n".getBytes(UTF_8));
+        out.writeBytes("c");
+      }
+      for (String text : List.of("d\n", "", "e")) {
+        try (FSDataOutputStream out = fs.append(file)) {
+          out.writeBytes(text);
+        }
+      }
+      try (FSDataOutputStream repeated = appendAs("job")) {
+        repeated.writeBytes("c");
+      }
+
+      byte[] ends = client.attributeOfEach(List.of(path), "oncefs.record-ends").get(path);
+      assertEquals("3 10 13", new String(ends, UTF_8).replaceAll(":\\S+", ""));
+    }
+    assertEquals(List.of(), fs.listXAttrs(file));
+  }
+
+  @Test
   void exactlyOneOfSixteenRenamesToOneTargetWins() throws Exception {
     CyclicBarrier start = new CyclicBarrier(16);
     List<Callable<String>> clients = new ArrayList<>();

@@ -211,8 +211,9 @@ public final class PutCommand implements Callable<Integer> {
                 new UploadedPrefix.Remedies(overwriteCommand(), newPathCommand(name)))) {
       Upload upload = Upload.stream(appender, in, stored, progress);
       upload.requireLength(fs, path, stored);
-      // The last record may have filled its chunk, whose primary then opens another one.
       FileInfo file = fs.stat(path);
+      fs.endRecord(file);
+      // The last record may have filled its chunk, whose primary then opens another one.
       fs.seal(file.id());
       fs.seal(file.id());
       return upload;

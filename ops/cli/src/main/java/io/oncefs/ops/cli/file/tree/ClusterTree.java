@@ -15,6 +15,8 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Retention;
 import io.oncefs.client.UpgradeRequired;
+import io.oncefs.client.core.RecordEnds;
+import io.oncefs.common.Slice;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.PathFailures.Step;
@@ -309,6 +311,31 @@ public final class ClusterTree implements FileTree {
       long length = Upload.fill(fs, path, in, progress).length();
       // This seals the last chunk, which a quota would otherwise charge at its capacity.
       var unused = OptionalRequest.attempt(() -> fs.truncate(path, length));
+    }
+    copyRecordEnds(source.path(), path);
+  }
+
+  /** Gives a copy that is not a clone the record ends of its source. It lacks the trimmed bytes. */
+  private void copyRecordEnds(String source, String copy) throws OnceFsException {
+    byte[] value =
+        OptionalRequest.attempt(() -> fs.attributeOfEach(List.of(source), RecordEnds.ATTRIBUTE))
+            .map(values -> values.get(source))
+            .orElse(null);
+    if (value == null) {
+      return;
+    }
+    try {
+      long trimmed = fs.stat(source).firstOffset();
+      List<RecordEnds.End> ends =
+          RecordEnds.parse(Slice.of(value)).ends().stream()
+              .filter(each -> each.offset() - each.count() >= trimmed)
+              .map(
+                  each ->
+                      new RecordEnds.End(each.offset() - trimmed, each.count(), each.checksum()))
+              .toList();
+      fs.setAttribute(copy, RecordEnds.ATTRIBUTE, new RecordEnds(ends).value().toBytes());
+    } catch (LimitExceeded | NotFound | PermissionDenied unmarked) {
+      // The copy has all bytes, so it does not fail for this.
     }
   }
 

@@ -4,6 +4,7 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.Identity;
 import io.oncefs.client.InvalidArgument;
+import io.oncefs.client.LimitExceeded;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
@@ -13,6 +14,7 @@ import io.oncefs.client.RetentionInfo;
 import io.oncefs.client.SavedProperties;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.client.StoragePolicyInfo;
+import io.oncefs.client.core.RestoreMark;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -212,7 +214,32 @@ public final class RestoredMetadata implements Metadata {
 
   @Override
   public void stageFile(String source, String temporary, String target) throws OnceFsException {
+    markRestored(temporary, target);
     restore(source, temporary, target, true);
+  }
+
+  /** Sets the {@link RestoreMark} of a staged file, which gets its final mode afterwards. */
+  private void markRestored(String temporary, String target) throws OnceFsException {
+    FileInfo file = fs.stat(temporary);
+    if (file.length() == 0) {
+      return;
+    }
+    try {
+      int mode = admin ? OWNER_READ_WRITE : fs.permissions(temporary).mode();
+      if ((mode & OWNER_READ_WRITE) != OWNER_READ_WRITE) {
+        fs.chmod(temporary, mode | OWNER_READ_WRITE);
+      }
+      fs.setAttribute(
+          temporary,
+          RestoreMark.ATTRIBUTE,
+          RestoreMark.value(file.originalId(), file.length()).toBytes());
+    } catch (LimitExceeded | PermissionDenied refused) {
+      say.accept(
+          "warning: consumers will take "
+              + Printable.of(target)
+              + " for a new file, because it cannot be marked as restored: "
+              + Printable.of(String.valueOf(refused.getMessage())));
+    }
   }
 
   @Override

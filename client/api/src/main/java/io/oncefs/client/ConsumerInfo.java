@@ -14,6 +14,9 @@ import java.time.Instant;
  *     Their age counts from when the consumer last read to the end of that file.
  * @param committed the time of its last commit, by its own clock
  * @param problem which position is lost, or why the lag is not known; otherwise empty
+ * @param skips how often it has skipped lost or malformed bytes
+ * @param skippedBytes how many bytes that were, as far as they could be counted
+ * @param lastSkip describes the last of those skips; empty if there was none
  */
 public record ConsumerInfo(
     String name,
@@ -23,4 +26,21 @@ public record ConsumerInfo(
     long lagBytes,
     double retentionUsed,
     Instant committed,
-    String problem) {}
+    String problem,
+    long skips,
+    long skippedBytes,
+    String lastSkip) {
+
+  /** Describes a consumer that has skipped nothing. */
+  public ConsumerInfo(
+      String name,
+      String input,
+      String cursor,
+      int files,
+      long lagBytes,
+      double retentionUsed,
+      Instant committed,
+      String problem) {
+    this(name, input, cursor, files, lagBytes, retentionUsed, committed, problem, 0, 0, "");
+  }
+}

@@ -1,8 +1,15 @@
 package io.oncefs.client;
 
+import io.oncefs.client.consume.FileFilter;
 import io.oncefs.client.consume.Framing;
+import io.oncefs.client.consume.Glob;
 import io.oncefs.client.consume.ReadSettings;
+import io.oncefs.common.Printable;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings of a {@link RecordConsumer} or a {@link RecordReader}. It is immutable, and each
@@ -12,44 +19,61 @@ public final class ConsumerOptions {
   /** The upper bound of {@link #maxRecordBytes} and {@link #maxPollBytes}: 64 MiB. */
   public static final int BYTES_MAX = 64 << 20;
 
-  /** Reads lines of up to 8 MiB from the first record on, and never skips any. */
-  public static final ConsumerOptions DEFAULT =
-      new ConsumerOptions(
-          new ReadSettings(Framing.LINES, 8 << 20, 192 << 10, 10_000, false, false), "");
+  /** Reads lines of up to 8 MiB from the first record on, and stops at any loss. */
+  public static final ConsumerOptions DEFAULT = new ConsumerOptions(new Values());
 
-  private final ReadSettings settings;
-  private final String cursorDirectory;
+  private static final Logger LOG = LoggerFactory.getLogger(Consumers.class);
 
-  private ConsumerOptions(ReadSettings settings, String cursorDirectory) {
-    this.settings = settings;
-    this.cursorDirectory = cursorDirectory;
+  /** The values of the options. They change only before they are given to an instance. */
+  private static final class Values {
+    Framing framing = Framing.LINES;
+    int recordBytes = 8 << 20;
+    int pollBytes = 192 << 10;
+    int pollRecords = 10_000;
+    boolean fromEnd;
+    boolean skipLost;
+    boolean skipMalformed;
+    boolean requireCursor;
+    FileFilter filter = FileFilter.ALL;
+    String cursorDirectory = "";
+    Consumer<SkippedBytes> onSkip = skipped -> LOG.warn("{}", Printable.of(skipped.message()));
+
+    Values copy() {
+      Values copy = new Values();
+      copy.framing = framing;
+      copy.recordBytes = recordBytes;
+      copy.pollBytes = pollBytes;
+      copy.pollRecords = pollRecords;
+      copy.fromEnd = fromEnd;
+      copy.skipLost = skipLost;
+      copy.skipMalformed = skipMalformed;
+      copy.requireCursor = requireCursor;
+      copy.filter = filter;
+      copy.cursorDirectory = cursorDirectory;
+      copy.onSkip = onSkip;
+      return copy;
+    }
+  }
+
+  private final Values values;
+
+  private ConsumerOptions(Values values) {
+    this.values = values;
   }
 
   /** Sets the format of the records. */
   public ConsumerOptions format(RecordFormat format) {
-    return with(
-        Framing.valueOf(format.name()),
-        settings.recordBytesMax(),
-        settings.pollBytesMax(),
-        settings.pollRecordsMax(),
-        settings.fromEnd(),
-        settings.skipLost());
+    return with(copy -> copy.framing = Framing.valueOf(format.name()));
   }
 
   /**
    * Sets the size of the largest value. A larger one causes {@link MalformedRecord}. A reader
-   * buffers up to about twice as much.
+   * buffers up to about twice as much, and 32 MiB for the files that wait for their turns.
    *
    * @throws IllegalArgumentException unless it is from 1 to {@link #BYTES_MAX}
    */
   public ConsumerOptions maxRecordBytes(int bytes) {
-    return with(
-        settings.framing(),
-        checked("the largest record", bytes, BYTES_MAX),
-        settings.pollBytesMax(),
-        settings.pollRecordsMax(),
-        settings.fromEnd(),
-        settings.skipLost());
+    return with(copy -> copy.recordBytes = checked("the largest record", bytes, BYTES_MAX));
   }
 
   /**
@@ -59,13 +83,7 @@ public final class ConsumerOptions {
    * @throws IllegalArgumentException unless it is from 1 to {@link #BYTES_MAX}
    */
   public ConsumerOptions maxPollBytes(int bytes) {
-    return with(
-        settings.framing(),
-        settings.recordBytesMax(),
-        checked("the bytes of a poll", bytes, BYTES_MAX),
-        settings.pollRecordsMax(),
-        settings.fromEnd(),
-        settings.skipLost());
+    return with(copy -> copy.pollBytes = checked("the bytes of a poll", bytes, BYTES_MAX));
   }
 
   /**
@@ -74,39 +92,73 @@ public final class ConsumerOptions {
    * @throws IllegalArgumentException unless it is from 1 to 1,000,000
    */
   public ConsumerOptions maxPollRecords(int records) {
-    return with(
-        settings.framing(),
-        settings.recordBytesMax(),
-        settings.pollBytesMax(),
-        checked("the records of a poll", records, 1_000_000),
-        settings.fromEnd(),
-        settings.skipLost());
+    return with(copy -> copy.pollRecords = checked("the records of a poll", records, 1_000_000));
   }
 
   /** Sets whether a new consumer skips the records that exist when it is first opened. */
   public ConsumerOptions startAtEnd(boolean atEnd) {
-    return with(
-        settings.framing(),
-        settings.recordBytesMax(),
-        settings.pollBytesMax(),
-        settings.pollRecordsMax(),
-        atEnd,
-        settings.skipLost());
+    return with(copy -> copy.fromEnd = atEnd);
   }
 
   /**
-   * Sets whether to log a warning and continue if unread bytes were trimmed or removed, or read
-   * bytes were cut off. Otherwise a poll throws {@link Trimmed}, {@link NotFound} or {@link
-   * Truncated}.
+   * Sets whether to {@linkplain #onSkip report} it and continue if unread bytes were trimmed or
+   * removed, read bytes were cut off, or a file was restored from a snapshot. Otherwise a poll
+   * throws {@link Trimmed}, {@link NotFound} or {@link Truncated}.
    */
   public ConsumerOptions skipLost(boolean skip) {
+    return with(copy -> copy.skipLost = skip);
+  }
+
+  /**
+   * Sets whether to {@linkplain #onSkip report} and skip a record that is too large, or that can
+   * never be completed. Otherwise a poll throws {@link MalformedRecord}.
+   */
+  public ConsumerOptions skipMalformed(boolean skip) {
+    return with(copy -> copy.skipMalformed = skip);
+  }
+
+  /**
+   * Sets who is told of skipped bytes. The default logs a warning. The listener runs on the
+   * caller's thread, before the call that has skipped them ends. It is told again if the position
+   * after them is not stored. If it throws, the consumer or reader must be opened again.
+   */
+  public ConsumerOptions onSkip(Consumer<SkippedBytes> listener) {
+    return with(copy -> copy.onSkip = Objects.requireNonNull(listener, "listener"));
+  }
+
+  /**
+   * Reads only the files of a directory that match one of these globs, or all if there is none. The
+   * syntax is that of {@link java.nio.file.FileSystem#getPathMatcher}. A glob with a slash matches
+   * the path below the input, and any other matches the last name.
+   *
+   * @throws IllegalArgumentException if a glob is invalid, or there are more than 100
+   */
+  public ConsumerOptions include(List<String> globs) {
     return with(
-        settings.framing(),
-        settings.recordBytesMax(),
-        settings.pollBytesMax(),
-        settings.pollRecordsMax(),
-        settings.fromEnd(),
-        skip);
+        copy ->
+            copy.filter =
+                new FileFilter(globs.stream().map(Glob::new).toList(), copy.filter.exclude()));
+  }
+
+  /**
+   * Leaves out the files and directories that match one of these globs, even if they are
+   * {@linkplain #include included}.
+   *
+   * @throws IllegalArgumentException if a glob is invalid, or there are more than 100
+   */
+  public ConsumerOptions exclude(List<String> globs) {
+    return with(
+        copy ->
+            copy.filter =
+                new FileFilter(copy.filter.include(), globs.stream().map(Glob::new).toList()));
+  }
+
+  /**
+   * Sets whether opening a consumer that has no position throws {@link NotFound}. Set it after the
+   * first start, so that the loss of the cursor cannot make the consumer repeat its input.
+   */
+  public ConsumerOptions requireCursor(boolean required) {
+    return with(copy -> copy.requireCursor = required);
   }
 
   /**
@@ -115,19 +167,13 @@ public final class ConsumerOptions {
    * write there.
    */
   public ConsumerOptions cursorDirectory(String path) {
-    return new ConsumerOptions(settings, Objects.requireNonNull(path, "path"));
+    return with(copy -> copy.cursorDirectory = Objects.requireNonNull(path, "path"));
   }
 
-  private ConsumerOptions with(
-      Framing framing,
-      int recordBytes,
-      int pollBytes,
-      int pollRecords,
-      boolean fromEnd,
-      boolean skipLost) {
-    return new ConsumerOptions(
-        new ReadSettings(framing, recordBytes, pollBytes, pollRecords, fromEnd, skipLost),
-        cursorDirectory);
+  private ConsumerOptions with(Consumer<Values> change) {
+    Values copy = values.copy();
+    change.accept(copy);
+    return new ConsumerOptions(copy);
   }
 
   private static int checked(String what, int value, int max) {
@@ -139,11 +185,27 @@ public final class ConsumerOptions {
   }
 
   ReadSettings settings() {
-    return settings;
+    return new ReadSettings(
+        values.framing,
+        values.recordBytes,
+        values.pollBytes,
+        values.pollRecords,
+        values.fromEnd,
+        values.skipLost,
+        values.skipMalformed,
+        values.filter);
+  }
+
+  Consumer<SkippedBytes> skipListener() {
+    return values.onSkip;
+  }
+
+  boolean requiresCursor() {
+    return values.requireCursor;
   }
 
   /** Returns the empty string for the default. */
   String chosenCursorDirectory() {
-    return cursorDirectory;
+    return values.cursorDirectory;
   }
 }

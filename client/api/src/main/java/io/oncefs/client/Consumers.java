@@ -1,17 +1,17 @@
 package io.oncefs.client;
 
 import io.oncefs.client.consume.ConsumerLag;
+import io.oncefs.client.consume.ConsumerReset;
 import io.oncefs.client.consume.ConsumerSession;
-import io.oncefs.client.consume.ConsumerSession.Reset;
 import io.oncefs.client.consume.CursorPaths;
 import io.oncefs.client.consume.CursorSettings;
 import io.oncefs.client.consume.InputContext;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Printable;
 import io.oncefs.runtime.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -49,20 +49,27 @@ public final class Consumers {
 
   RecordConsumer open(String name, String path, ConsumerOptions options) throws OnceFsException {
     String cursor = cursorOf(name, path, options);
-    // A missing input must not leave a cursor behind.
-    namespace.status(path);
-    return new RecordConsumer(
+    SerialCalls calls = new SerialCalls(options.skipListener());
+    ConsumerSession consumer =
         ExceptionMapper.await(
-            ConsumerSession.open(context(options), path, cursor, cursorSettings)));
+            ConsumerSession.open(
+                calls.reporting(context(options)),
+                TextChecks.path(path),
+                cursor,
+                cursorSettings,
+                !options.requiresCursor()));
+    if (consumer.isNew()) {
+      LOG.info("{} had no position, so the consumer starts as a new one", Printable.of(cursor));
+    }
+    return new RecordConsumer(consumer, calls);
   }
 
   RecordInput input(String path, ConsumerOptions options) throws OnceFsException {
-    return new RecordInput(context(options), TextChecks.path(path));
+    return new RecordInput(context(options), TextChecks.path(path), options.skipListener());
   }
 
   private InputContext context(ConsumerOptions options) throws OnceFsException {
-    return ExceptionMapper.await(
-        InputContext.open(session, clock, options.settings(), loss -> LOG.warn("{}", loss)));
+    return ExceptionMapper.await(InputContext.open(session, clock, options.settings(), skip -> {}));
   }
 
   /**
@@ -82,9 +89,19 @@ public final class Consumers {
   }
 
   private String cursorDirectory(String path, ConsumerOptions options) throws OnceFsException {
-    return options.chosenCursorDirectory().isEmpty()
-        ? CursorPaths.defaultDirectory(path, namespace.status(path).directory())
-        : TextChecks.path(options.chosenCursorDirectory());
+    if (!options.chosenCursorDirectory().isEmpty()) {
+      return TextChecks.path(options.chosenCursorDirectory());
+    }
+    try {
+      return CursorPaths.defaultDirectory(path, namespace.status(path).directory());
+    } catch (NotFound missing) {
+      // A file that is being rotated still has its cursors.
+      try {
+        return namespace.status(CursorPaths.defaultDirectory(path, false)).path();
+      } catch (NotFound | InvalidArgument none) {
+        throw missing;
+      }
+    }
   }
 
   /**
@@ -135,7 +152,10 @@ public final class Consumers {
                     each.lagBytes(),
                     each.retentionUsed(),
                     Instant.ofEpochMilli(each.committedMillis()),
-                    each.problem()))
+                    each.problem(),
+                    each.skipped().count(),
+                    each.skipped().bytes(),
+                    each.skipped().last()))
         .toList();
   }
 
@@ -148,12 +168,12 @@ public final class Consumers {
    * @throws NotFound if the consumer does not exist
    */
   public void resetToStart(String cursor, String input) throws OnceFsException {
-    reset(cursor, input, new Reset.ToEdge(false));
+    reset(cursor, input, new ConsumerReset.ToEdge(false));
   }
 
   /** Moves a consumer past the existing records of every file. See {@link #resetToStart}. */
   public void resetToEnd(String cursor, String input) throws OnceFsException {
-    reset(cursor, input, new Reset.ToEdge(true));
+    reset(cursor, input, new ConsumerReset.ToEdge(true));
   }
 
   /**
@@ -164,7 +184,7 @@ public final class Consumers {
    */
   public void resetToOffset(String cursor, String input, String file, long offset)
       throws OnceFsException {
-    reset(cursor, input, new Reset.ToOffset(file, offset));
+    reset(cursor, input, new ConsumerReset.ToOffset(file, offset));
   }
 
   /**
@@ -174,15 +194,31 @@ public final class Consumers {
    * @throws NotFound if the consumer does not exist
    */
   public List<String> skipLost(String cursor, String input) throws OnceFsException {
-    return reset(cursor, input, new Reset.PastLosses());
+    return reset(cursor, input, new ConsumerReset.PastLosses());
   }
 
-  private List<String> reset(String cursor, String input, Reset reset) throws OnceFsException {
-    List<String> losses = Collections.synchronizedList(new ArrayList<>());
-    InputContext context = ExceptionMapper.await(ConsumerLag.context(session, clock, losses::add));
-    ExceptionMapper.await(
-        ConsumerSession.reset(
-            context, TextChecks.path(cursor), TextChecks.path(input), cursorSettings, reset));
-    return losses.stream().distinct().sorted().toList();
+  /**
+   * Lets a consumer continue with a cursor that was copied, restored, moved or truncated, or whose
+   * input was renamed or restored. Each file gets the position of the file that it was copied from,
+   * or that had its path. Records that were committed after the cursor was copied come again.
+   *
+   * @param dryRun whether to change nothing
+   * @return a description of each position
+   * @throws NotFound if the consumer or the input does not exist
+   */
+  public List<String> adopt(String cursor, String input, boolean dryRun) throws OnceFsException {
+    return reset(cursor, input, new ConsumerReset.Adopt(dryRun));
+  }
+
+  private List<String> reset(String cursor, String input, ConsumerReset.Target target)
+      throws OnceFsException {
+    return ExceptionMapper.await(
+        new ConsumerReset(
+                context(ConsumerOptions.DEFAULT),
+                TextChecks.path(cursor),
+                TextChecks.path(input),
+                cursorSettings,
+                target)
+            .run());
   }
 }

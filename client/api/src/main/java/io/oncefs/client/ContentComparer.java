@@ -1,14 +1,10 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.SharedChunks;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
-import io.oncefs.common.Limits;
-import io.oncefs.protocol.ChunkInfo;
-import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MasterRequest;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /** Compares the bytes of two files. It reads only from where they no longer share their chunks. */
 final class ContentComparer {
@@ -31,35 +27,9 @@ final class ContentComparer {
     }
     FileId first = new FileId(one.id());
     FileId second = new FileId(other.id());
-    long offset = one.firstOffset();
-    for (long before = -1; offset < length && offset > before; ) {
-      before = offset;
-      offset = endOfShared(chunks(first, offset), chunks(second, offset), offset);
-    }
+    long offset =
+        ExceptionMapper.await(SharedChunks.end(session, first, second, one.firstOffset()));
     return offset >= length || sameBytes(first, second, offset, length);
-  }
-
-  private List<ChunkInfo> chunks(FileId file, long offset) throws OnceFsException {
-    MasterRequest list = new MasterRequest.ListChunks(file, offset, Limits.PAGE_MAX, true);
-    return ExceptionMapper.await(session.ask(list, MasterReply.Chunks.class)).chunks().stream()
-        .filter(each -> !each.isOpen() && each.end() > Math.max(offset, each.start()))
-        .toList();
-  }
-
-  /** Returns how far from the offset on both lists have the same bytes of the same chunks. */
-  private static long endOfShared(List<ChunkInfo> left, List<ChunkInfo> right, long offset) {
-    long end = offset;
-    for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
-      ChunkInfo one = left.get(i);
-      ChunkInfo other = right.get(i);
-      if (Math.max(one.start(), other.start()) > end
-          || !one.description().chunk().equals(other.description().chunk())
-          || one.start() - one.offsetInChunk() != other.start() - other.offsetInChunk()) {
-        break;
-      }
-      end = Math.min(one.end(), other.end());
-    }
-    return end;
   }
 
   private boolean sameBytes(FileId one, FileId other, long from, long length)

@@ -24,9 +24,9 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>The records of one file come in order, and there is no order between files. A record may be
- * returned again until it is committed, so other effects than {@link #append} happen at least once.
- * After {@link Interrupted}, open the consumer again.
+ * <p>The records of one file come in order, and the files take turns. A record may be returned
+ * again until it is committed, so other effects than {@link #append} happen at least once. After
+ * {@link Interrupted}, open the consumer again.
  */
 public final class RecordConsumer {
   /** The most bytes that can be appended between two commits: 128 MiB. */
@@ -36,15 +36,25 @@ public final class RecordConsumer {
   private static final int OUTPUT_FILES_MAX = Limits.TRANSACTION_PARTS_MAX - 1;
 
   private final ConsumerSession session;
-  private final SerialCalls calls = new SerialCalls();
+  private final SerialCalls calls;
   private final Map<String, ByteArrayOutputStream> outputs = new LinkedHashMap<>();
   private long outputBytes;
 
   /** Whether a commit has lost or failed, or was given up, and no poll has followed. */
   private boolean rolledBack;
 
-  RecordConsumer(ConsumerSession session) {
+  RecordConsumer(ConsumerSession session, SerialCalls calls) {
     this.session = session;
+    this.calls = calls;
+  }
+
+  /**
+   * Returns whether the consumer had no position when it was opened, and so starts from nothing.
+   *
+   * @see ConsumerOptions#requireCursor
+   */
+  public boolean isNew() {
+    return session.isNew();
   }
 
   /**
@@ -55,8 +65,9 @@ public final class RecordConsumer {
    *     means that all records from before the call were returned. That is slow for many files.
    * @throws Trimmed if bytes were trimmed before they were read
    * @throws Truncated if bytes that were read have been cut off, or were lost in a restore or a
-   *     failover
-   * @throws NotFound if the input is missing, or a file that may have had unread records is gone
+   *     failover, or if a file was restored from a snapshot
+   * @throws NotFound if the cursor, or a file that may have had unread records, is gone
+   * @throws CursorExpired if the cursor was replaced by a copy
    * @throws MalformedRecord if the next bytes of a file cannot be a record
    */
   public List<InputRecord> poll(Duration timeout) throws OnceFsException {
@@ -116,7 +127,7 @@ public final class RecordConsumer {
    * unless it keeps state from one commit to the next.
    *
    * @return false if nothing was stored, because another process of this consumer or a reset came
-   *     first
+   *     first, or a restore has taken back the previous commit
    * @throws OutcomeUnknown if it may or may not be committed
    * @throws QuotaExceeded if the outputs or the cursor do not fit a quota
    * @throws FileFinished if an output is final
@@ -153,7 +164,7 @@ public final class RecordConsumer {
 
   /**
    * Returns the paths of the files that were read as far as possible, and that end within a record.
-   * An uploaded file without a final newline is one, until it is finished.
+   * A file whose last append lacks its newline is one, until it is finished.
    */
   public List<String> incompleteFiles() throws ClientClosed {
     calls.requireUsable();

@@ -1,8 +1,11 @@
 package io.oncefs.client;
 
 import io.oncefs.client.consume.InputContext;
-import io.oncefs.client.consume.InputSet;
+import io.oncefs.client.consume.InputReader;
+import io.oncefs.client.consume.Position;
+import io.oncefs.client.consume.StartPositions;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A file or a directory tree of records, for programs that store their positions themselves. It is
@@ -12,8 +15,10 @@ import java.util.List;
 public final class RecordInput {
   private final InputContext context;
   private final String path;
+  private final Consumer<SkippedBytes> skipListener;
 
-  RecordInput(InputContext context, String path) {
+  RecordInput(InputContext context, String path, Consumer<SkippedBytes> skipListener) {
+    this.skipListener = skipListener;
     this.context = context;
     this.path = path;
   }
@@ -25,7 +30,7 @@ public final class RecordInput {
    * @throws NotFound if the path does not exist
    */
   public List<InputPosition> start() throws OnceFsException {
-    return RecordReader.wrap(ExceptionMapper.await(InputSet.start(context, path)).positions());
+    return RecordReader.wrap(ExceptionMapper.await(StartPositions.of(context, path)));
   }
 
   /**
@@ -35,21 +40,41 @@ public final class RecordInput {
    * @throws NotFound if the path does not exist
    */
   public List<InputPosition> list() throws OnceFsException {
-    return RecordReader.wrap(ExceptionMapper.await(InputSet.list(context, path)));
+    return RecordReader.wrap(ExceptionMapper.await(StartPositions.atZero(context, path)));
+  }
+
+  /**
+   * Returns the positions at which to start in the files that are not known yet. Unlike {@link
+   * #list}, it takes a missing directory as empty, and notices files that were restored.
+   *
+   * @param known any position in each known file
+   * @throws Truncated if a new file was restored, so that its records may have been read already
+   * @throws Trimmed if a new file has lost bytes already
+   */
+  public List<InputPosition> discover(List<InputPosition> known) throws OnceFsException {
+    SerialCalls calls = new SerialCalls(skipListener);
+    return RecordReader.wrap(
+        calls.await(() -> InputReader.discover(calls.reporting(context), path, unwrap(known))));
+  }
+
+  private static List<Position> unwrap(List<InputPosition> positions) {
+    return positions.stream().map(InputPosition::position).toList();
   }
 
   /**
    * Returns a reader that continues at these positions, and reads all other files from offset 0. It
-   * finds new files by itself, and the copies of the files if this cluster is a mirror.
+   * finds new files by itself, and the copies of the files if this cluster is a mirror. It takes a
+   * missing input as empty.
    */
   public RecordReader follow(List<InputPosition> positions) {
+    SerialCalls calls = new SerialCalls(skipListener);
     return new RecordReader(
-        InputSet.resume(context, path, positions.stream().map(InputPosition::position).toList()),
-        false);
+        InputReader.resume(calls.reporting(context), path, unwrap(positions)), false, calls);
   }
 
   /** Returns a reader of only those files that are {@linkplain RecordReader#assign assigned}. */
   public RecordReader reader() {
-    return new RecordReader(InputSet.assigned(context, path), true);
+    SerialCalls calls = new SerialCalls(skipListener);
+    return new RecordReader(InputReader.assigned(calls.reporting(context), path), true, calls);
   }
 }

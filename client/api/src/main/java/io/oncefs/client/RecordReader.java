@@ -1,9 +1,11 @@
 package io.oncefs.client;
 
-import io.oncefs.client.consume.InputSet;
+import io.oncefs.client.consume.InputReader;
 import io.oncefs.client.consume.Position;
+import io.oncefs.client.consume.Range;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads records like a {@link RecordConsumer}, but leaves it to the caller to store the positions.
@@ -12,11 +14,12 @@ import java.util.List;
  * another one.
  */
 public final class RecordReader {
-  private final InputSet inputs;
+  private final InputReader inputs;
   private final boolean assigned;
-  private final SerialCalls calls = new SerialCalls();
+  private final SerialCalls calls;
 
-  RecordReader(InputSet inputs, boolean assigned) {
+  RecordReader(InputReader inputs, boolean assigned, SerialCalls calls) {
+    this.calls = calls;
     this.inputs = inputs;
     this.assigned = assigned;
   }
@@ -40,10 +43,26 @@ public final class RecordReader {
    * @return the number of bytes that were passed
    */
   public long skip(long maxBytes, long maxRecords) throws OnceFsException {
+    return plan(maxBytes, maxRecords).stream()
+        .mapToLong(each -> each.to().offset() - each.from().offset())
+        .sum();
+  }
+
+  /**
+   * Like {@link #skip}, but returns the ranges that were passed. The files share the limits. Bytes
+   * that were {@linkplain ConsumerOptions#onSkip skipped} are in no range, so a file can have
+   * several ranges, which are in order.
+   */
+  public List<InputRange> plan(long maxBytes, long maxRecords) throws OnceFsException {
     if (maxBytes < 1 || maxRecords < 1) {
       throw new InvalidArgument("the limits of a skip must be at least 1");
     }
-    return calls.await(() -> inputs.skip(maxBytes, maxRecords));
+    return calls.await(() -> inputs.plan(maxBytes, maxRecords)).stream()
+        .map(
+            each ->
+                new InputRange(
+                    each.path(), new InputPosition(each.from()), new InputPosition(each.to())))
+        .toList();
   }
 
   /**
@@ -77,9 +96,31 @@ public final class RecordReader {
    * @throws IllegalStateException if the reader finds its files itself, or reads this one already
    */
   public void assign(InputPosition from, long endOffset) {
-    if (!assigned || !inputs.assign(from.position(), endOffset)) {
+    assign(from, endOffset, null);
+  }
+
+  /**
+   * Adds exactly the records of a planned range, each with the range's path. A poll throws {@link
+   * Truncated} if they have changed since.
+   *
+   * @throws IllegalStateException if the reader finds its files itself, or reads this one already
+   */
+  public void assign(InputRange range) {
+    assign(
+        range.from(),
+        range.to().offset(),
+        new Range(range.path(), range.from().position(), range.to().position()));
+  }
+
+  private void assign(InputPosition from, long endOffset, @Nullable Range planned) {
+    if (!inputs.assign(from.position(), endOffset, planned)) {
       throw new IllegalStateException("this reader cannot be assigned " + from);
     }
+  }
+
+  /** See {@link RecordConsumer#incompleteFiles}. */
+  public List<String> incompleteFiles() {
+    return inputs.incompleteFiles();
   }
 
   /**

@@ -1,8 +1,13 @@
 package io.oncefs.client;
 
+import io.oncefs.client.consume.InputContext;
+import io.oncefs.client.consume.Skip;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -10,21 +15,47 @@ import java.util.function.Supplier;
  * goes on in the background and its result is lost, so no further call is allowed after it.
  */
 final class SerialCalls {
-  private boolean interrupted;
+  private final Queue<Skip> skips = new ConcurrentLinkedQueue<>();
+  private final Consumer<SkippedBytes> skipListener;
+  private boolean resultLost;
+
+  SerialCalls(Consumer<SkippedBytes> skipListener) {
+    this.skipListener = skipListener;
+  }
+
+  /** Returns a context whose skips reach the listener on the thread that waits for the call. */
+  InputContext reporting(InputContext context) {
+    return context.with(context.settings(), skips::add);
+  }
 
   <T> T await(Supplier<CompletableFuture<T>> call) throws OnceFsException {
     requireUsable();
     try {
       return ExceptionMapper.await(call.get());
     } catch (Interrupted thrown) {
-      interrupted = true;
+      resultLost = true;
       throw thrown;
+    } finally {
+      reportSkips();
     }
   }
 
+  /** The result of the call is also lost if the listener throws. */
+  private void reportSkips() {
+    boolean wasLost = resultLost;
+    resultLost = true;
+    for (Skip each = skips.poll(); each != null; each = skips.poll()) {
+      skipListener.accept(
+          new SkippedBytes(each.path(), each.offset(), each.length(), each.message()));
+    }
+    resultLost = wasLost;
+  }
+
   void requireUsable() throws ClientClosed {
-    if (interrupted) {
-      throw new ClientClosed("an earlier call was interrupted; open the consumer or reader again");
+    if (resultLost) {
+      throw new ClientClosed(
+          "an earlier call was interrupted, or its listener has failed; open the consumer or reader"
+              + " again");
     }
   }
 

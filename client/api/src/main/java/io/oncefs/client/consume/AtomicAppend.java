@@ -17,13 +17,12 @@ import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
-import io.oncefs.protocol.file.FileOptions;
-import io.oncefs.protocol.file.FileStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Runs one named transaction whose bytes are all in memory, from its begin to its decision. */
@@ -47,49 +46,48 @@ final class AtomicAppend {
     this.writerSettings = writerSettings;
   }
 
-  /** Looks a path up, and creates a file with its parents there if nothing exists. */
-  static CompletableFuture<FileStatus> getOrCreate(
-      ClusterSession session, String path, FileOptions options) {
-    return Steps.recover(
-            session.ask(new MasterRequest.Stat(path), MasterReply.Status.class),
-            Set.of(Failure.Kind.NOT_FOUND),
-            () ->
-                session.change(
-                    id -> new MasterRequest.CreateFile(id, path, options, true, false),
-                    MasterReply.Status.class))
-        .thenApply(MasterReply.Status::status);
-  }
-
   /**
    * Commits the parts under a name and a sequence. After {@code OUTCOME_UNKNOWN} they may have been
    * appended, and after any other failure they were not.
    *
-   * @param parts may still be looking up their files while the transaction begins
-   * @return the committed transaction, or nothing if the sequence was committed before or another
-   *     transaction has taken over the name
+   * <p>The condition is checked after the begin. Any later begin under the name fences this
+   * transaction, and a restore aborts it. So the name's last commit cannot change between the check
+   * and this commit, although the masters know nothing of the condition.
+   *
+   * @param parts is called only if the condition holds, because it may create files
+   * @return the committed transaction, or nothing if the sequence was committed before, the
+   *     condition does not hold, or another transaction has taken over the name
    */
   CompletableFuture<Optional<TransactionStatus>> commit(
-      String name, long sequence, CompletableFuture<List<Part>> parts) {
-    CompletableFuture<Optional<Long>> begun =
-        step(id -> new TransactionChange.BeginTransaction(id, name, sequence, TIMEOUT_MILLIS))
-            .thenApply(
-                reply -> reply.changed() ? Optional.of(reply.status().id()) : Optional.empty());
-    return Steps.recover(
-            begun,
+      String name,
+      long sequence,
+      Supplier<CompletableFuture<Boolean>> condition,
+      Supplier<CompletableFuture<List<Part>>> parts) {
+    return Steps.unless(
             Set.of(Failure.Kind.PRECONDITION_FAILED),
-            () -> completedFuture(Optional.empty()))
+            step(id -> new TransactionChange.BeginTransaction(id, name, sequence, TIMEOUT_MILLIS)))
         .exceptionallyCompose(AtomicAppend::nothingAppended)
         .thenCompose(
-            transaction ->
-                transaction.isEmpty()
-                    ? completedFuture(Optional.empty())
-                    : parts
-                        .thenCompose(resolved -> decide(transaction.get(), resolved))
-                        .exceptionallyCompose(thrown -> abort(transaction.get(), thrown))
-                        .thenApply(
-                            decided ->
-                                Optional.of(decided.status())
-                                    .filter(status -> status.state() == State.COMMITTED)));
+            begun ->
+                begun.isPresent() && begun.get().changed()
+                    ? commitIf(begun.get().status().id(), condition.get(), parts)
+                    : completedFuture(Optional.empty()));
+  }
+
+  private CompletableFuture<Optional<TransactionStatus>> commitIf(
+      long transaction,
+      CompletableFuture<Boolean> condition,
+      Supplier<CompletableFuture<List<Part>>> parts) {
+    return condition
+        .thenCompose(
+            holds ->
+                holds
+                    ? parts.get().thenCompose(resolved -> decide(transaction, resolved))
+                    : step(id -> new TransactionChange.AbortTransaction(id, transaction)))
+        .exceptionallyCompose(thrown -> abort(transaction, thrown))
+        .thenApply(
+            decided ->
+                Optional.of(decided.status()).filter(status -> status.state() == State.COMMITTED));
   }
 
   private CompletableFuture<MasterReply.Transaction> decide(long transaction, List<Part> parts) {

@@ -20,7 +20,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.DoubleAccumulator;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -40,10 +39,11 @@ public record ConsumerLag(
     long lagBytes,
     double retentionUsed,
     long committedMillis,
-    String problem) {
+    String problem,
+    Skip.Totals skipped) {
 
   private static final Pattern TRANSACTION_NAME =
-      Pattern.compile("(@[^/]+/)?" + CursorFile.NAME_MARK + "[^/]+/-?\\d+-\\d+");
+      Pattern.compile("(@[^/]+/)?" + Cursor.NAME_MARK + "[^/]+/-?\\d+-\\d+");
 
   /** Sends queries to the masters, as {@link ClusterSession#ask} does. */
   public interface Masters {
@@ -55,10 +55,10 @@ public record ConsumerLag(
     return CursorPaths.nameOf(cursor);
   }
 
-  /** Opens the context for {@link #of} and {@link ConsumerSession#reset}. */
-  public static CompletableFuture<InputContext> context(
-      ClusterSession session, Clock clock, Consumer<String> onSkip) {
-    return InputContext.open(session, clock, ReadSettings.forLookups(Framing.LINES, false), onSkip);
+  /** Opens the context for {@link #of} and {@link ConsumerReset}. */
+  public static CompletableFuture<InputContext> context(ClusterSession session, Clock clock) {
+    return InputContext.open(
+        session, clock, ReadSettings.forLookups(Framing.LINES, FileFilter.ALL, false), skip -> {});
   }
 
   /**
@@ -96,7 +96,10 @@ public record ConsumerLag(
                                     reply.status().parts().stream()
                                         .limit(1)
                                         .map(TransactionStatus.Part::path)
-                                        .filter(path -> !path.isEmpty())
+                                        .filter(
+                                            path ->
+                                                !path.isEmpty()
+                                                    && !CursorPaths.nameOf(path).startsWith("."))
                                         .forEach(cursors::add))))
         .thenApply(done -> cursors.stream().distinct().sorted().toList());
   }
@@ -120,38 +123,45 @@ public record ConsumerLag(
   }
 
   private static CompletableFuture<Optional<ConsumerLag>> of(InputContext context, String path) {
-    return Steps.recover(
-            CursorFile.open(context.session(), path, false)
-                .thenCompose(file -> file.limitedTo(context.bytesMax()).load()),
-            InputPath.ABSENT,
-            () -> completedFuture(Optional.empty()))
+    return CursorLoader.load(context, path, path)
         .thenCompose(
-            cursor ->
-                cursor.isEmpty()
+            loaded ->
+                loaded.isEmpty() || loaded.get().verdict() == CursorCheck.Verdict.EMPTY
                     ? completedFuture(Optional.<ConsumerLag>empty())
-                    : measure(context, path, cursor.get()).thenApply(Optional::of))
-        .exceptionally(thrown -> Optional.of(unknown(context, path, "", 0, thrown)));
+                    : measure(context, path, loaded.get()).thenApply(Optional::of))
+        .exceptionally(
+            thrown -> Optional.of(unknown(context, path, "", 0, Skip.Totals.NONE, thrown)));
   }
 
   /** A consumer that only exceeds the limit of this measurement has no problem. */
   private static ConsumerLag unknown(
-      InputContext context, String path, String input, long millis, Throwable thrown) {
+      InputContext context,
+      String path,
+      String input,
+      long millis,
+      Skip.Totals skipped,
+      Throwable thrown) {
     Failure failure = OperationFailed.failureOf(thrown);
     boolean tooLarge =
         failure.kind() == Failure.Kind.LIMIT_EXCEEDED && context.bytesMax() != Long.MAX_VALUE;
-    return new ConsumerLag(path, input, 0, -1, 0, millis, tooLarge ? "" : failure.message());
+    return new ConsumerLag(
+        path, input, 0, -1, 0, millis, tooLarge ? "" : failure.message(), skipped);
   }
 
   private static CompletableFuture<ConsumerLag> measure(
-      InputContext shared, String path, Cursor cursor) {
-    Queue<String> losses = new ConcurrentLinkedQueue<>();
+      InputContext shared, String path, CursorCheck.Checked checked) {
+    Cursor cursor = checked.snapshot().cursor();
+    List<Skip> losses = new ArrayList<>();
     InputContext context =
-        shared.with(ReadSettings.forLookups(cursor.header().framing(), false), losses::add);
-    String input = CursorPaths.resolve(path, cursor.header().input());
-    InputSet inputs = InputSet.resume(context, input, cursor.positions());
+        shared.with(
+            ReadSettings.forLookups(cursor.header().framing(), cursor.notes().filter(), false),
+            losses::add);
+    String input = checked.snapshot().input();
+    InputReader reader = InputReader.resume(context, input, cursor.positions());
+    InputSet inputs = reader.inputs();
     DoubleAccumulator used = new DoubleAccumulator(Math::max, 0);
-    return inputs
-        .refresh()
+    Failure refusal = checked.refusal(input);
+    return (refusal == null ? reader.refresh() : OperationFailed.future(refusal))
         .thenCompose(
             measured ->
                 Steps.forEach(
@@ -162,19 +172,25 @@ public record ConsumerLag(
                 new ConsumerLag(
                     path,
                     input,
-                    inputs.files().size(),
+                    (int) inputs.files().stream().filter(each -> !each.isRetired()).count(),
                     inputs.files().stream().mapToLong(ConsumerLag::lagOf).sum(),
                     Math.min(1, used.get()),
                     cursor.committedMillis(),
-                    losses.stream()
-                        .min(Comparator.naturalOrder())
-                        .map(loss -> loss.substring(0, loss.lastIndexOf("; ")))
-                        .orElse("")))
-        .exceptionally(thrown -> unknown(context, path, input, cursor.committedMillis(), thrown));
+                    losses.stream().map(Skip::problem).min(Comparator.naturalOrder()).orElse(""),
+                    cursor.notes().skipped()))
+        .exceptionally(
+            thrown ->
+                unknown(
+                    context,
+                    path,
+                    input,
+                    cursor.committedMillis(),
+                    cursor.notes().skipped(),
+                    thrown));
   }
 
   private static long lagOf(InputFile file) {
-    return Math.max(0, file.length() - file.position().offset());
+    return file.isRetired() ? 0 : Math.max(0, file.length() - file.position().offset());
   }
 
   private static CompletableFuture<Double> retentionUsed(InputContext context, InputFile file) {

@@ -2,10 +2,14 @@ package io.oncefs.client.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.security.Permission;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,18 +23,27 @@ import org.jspecify.annotations.Nullable;
  * @param committedMillis when that was made, by its client's clock
  * @param checkpointBytes the approximate size of the last checkpoint
  * @param changeBytes the approximate size of the commits after it
+ * @param hasGap whether commits after the last checkpoint are missing
  */
 record Cursor(
     Header header,
+    CursorNotes notes,
     List<Position> positions,
     long sequence,
     long committedMillis,
     long checkpointBytes,
-    long changeBytes) {
+    long changeBytes,
+    boolean hasGap) {
+  /** The part of a transaction name that marks it as a consumer's. */
+  static final String NAME_MARK = "consumer/";
+
+  /** The largest checkpoint. The changes after one are at most twice as large. */
+  static final int CHECKPOINT_BYTES_MAX = 16 << 20;
 
   static final String MAGIC = "oncefs-cursor ";
 
   private static final String VERSION = "1";
+  private static final Pattern COMMIT = Pattern.compile("commit ([1-9]\\d*) (-?\\d+)");
 
   /** More than fit a checkpoint. */
   private static final int POSITIONS_MAX = 1 << 20;
@@ -42,26 +55,51 @@ record Cursor(
    * @param input the path of the input, relative to the directory of the cursor file, so that it is
    *     right in a mirror too
    */
-  record Header(Framing framing, String stem, String input) {}
+  record Header(Framing framing, String stem, String input) {
+    /** Returns the stem for a new file that will be the cursor at a path. */
+    static String stemOf(String path, @Nullable Permission permission, FileStatus file) {
+      return (permission == null ? "" : "@" + permission.owner() + "/")
+          + NAME_MARK
+          + CursorPaths.nameOf(path)
+          + "/"
+          + file.createdMillis();
+    }
+
+    /**
+     * Returns the name of the transactions. It ends with the file's original id, so it is the same
+     * in a mirror, while any other copy of the file has a name without commits.
+     */
+    String transactionName(FileStatus file) {
+      return stem + "-" + file.originalId();
+    }
+  }
 
   /** The positions that one commit sets and drops. */
   record Changes(List<Position> moved, List<Position.Key> dropped) {}
 
-  static byte[] checkpoint(Header header, List<Position> positions, long sequence, long millis) {
+  /** Returns the state before the first commit. */
+  static Cursor empty(Header header) {
+    return new Cursor(header, CursorNotes.NONE, List.of(), 0, 0, 0, 0, false);
+  }
+
+  static byte[] checkpoint(
+      Header header, CursorNotes notes, List<Position> positions, long sequence, long millis) {
     StringBuilder text = new StringBuilder();
     text.append(MAGIC).append(VERSION).append(' ').append(header.framing().text()).append('\n');
     text.append("name ").append(header.stem()).append('\n');
     text.append("input ").append(header.input()).append('\n');
-    return commit(text, new Changes(positions, List.of()), sequence, millis);
+    return commit(text, new Changes(positions, List.of()), notes, sequence, millis);
   }
 
-  static byte[] changes(Changes changes, long sequence, long millis) {
-    return commit(new StringBuilder(), changes, sequence, millis);
+  static byte[] changes(Changes changes, CursorNotes notes, long sequence, long millis) {
+    return commit(new StringBuilder(), changes, notes, sequence, millis);
   }
 
-  private static byte[] commit(StringBuilder text, Changes changes, long sequence, long millis) {
+  private static byte[] commit(
+      StringBuilder text, Changes changes, CursorNotes notes, long sequence, long millis) {
     changes.dropped().forEach(each -> text.append("drop ").append(each.text()).append('\n'));
     changes.moved().forEach(each -> text.append("at ").append(each.text()).append('\n'));
+    text.append(notes.text());
     text.append("commit ").append(sequence).append(' ').append(millis).append('\n');
     return text.toString().getBytes(UTF_8);
   }
@@ -83,28 +121,42 @@ record Cursor(
     Map<Position.Key, Position> positions = new LinkedHashMap<>();
     long checkpointBytes = 0;
     long seenBytes = 0;
-    String line = "";
+    CursorNotes notes = CursorNotes.NONE;
+    long sequence = 0;
+    long millis = 0;
+    boolean hasGap = false;
+    boolean committed = false;
     try {
       while (lines.hasNext()) {
-        line = lines.next();
+        String line = lines.next();
         seenBytes += line.length() + 1;
-        if (line.startsWith("commit ")) {
+        Matcher commit = COMMIT.matcher(line);
+        committed = commit.matches();
+        if (committed) {
+          long next = Long.parseLong(commit.group(1));
+          // Version 0.3.0 could leave a gap after a restore, and its cursors must stay valid.
+          hasGap |= sequence > 0 && next != sequence + 1 && !notes.equals(CursorNotes.NONE);
+          sequence = next;
+          millis = Long.parseLong(commit.group(2));
           checkpointBytes = checkpointBytes == 0 ? seenBytes : checkpointBytes;
+        } else if (line.startsWith(CursorNotes.PREFIX)) {
+          notes = notes.read(line);
         } else if (!apply(line, positions) || positions.size() > POSITIONS_MAX) {
           return null;
         }
       }
-      String[] commit = line.split(" ", -1);
-      return !line.startsWith("commit ") || commit.length != 3
+      return !committed
           ? null
           : new Cursor(
               new Header(framing, afterKeyword(name), afterKeyword(input)),
+              notes,
               List.copyOf(positions.values()),
-              Long.parseLong(commit[1]),
-              Long.parseLong(commit[2]),
+              sequence,
+              millis,
               checkpointBytes,
-              seenBytes - checkpointBytes);
-    } catch (NumberFormatException malformed) {
+              seenBytes - checkpointBytes,
+              hasGap);
+    } catch (IllegalArgumentException malformed) {
       return null;
     }
   }

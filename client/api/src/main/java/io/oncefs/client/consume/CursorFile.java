@@ -3,185 +3,232 @@ package io.oncefs.client.consume;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.session.ClusterSession;
-import io.oncefs.client.session.read.FileReadSession;
-import io.oncefs.common.FileId;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.security.Permission;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/**
- * The file that holds a consumer's {@link Cursor}, and the name of the transactions that append to
- * it.
- *
- * <p>That name ends with the file's original id. So it is the same in a mirror, while a cursor file
- * that is deleted and created again, or cloned, gets a name whose sequences start afresh.
- */
+/** Writes the file that holds a consumer's {@link Cursor}. */
 final class CursorFile {
-  /** The part of a transaction name that marks it as a consumer's. */
-  static final String NAME_MARK = "consumer/";
-
-  /** The largest checkpoint. The changes after one are at most twice as large. */
-  static final int CHECKPOINT_BYTES_MAX = 16 << 20;
-
-  private static final int FIRST_READ_BYTES = 256 << 10;
-  private static final int READ_BYTES_MAX = 4 * CHECKPOINT_BYTES_MAX;
-
   /** Small chunks let a trim free their space soon. */
-  private static final FileOptions OPTIONS = new FileOptions(0, 0, 1 << 20);
+  static final FileOptions OPTIONS = new FileOptions(0, 0, 1 << 20);
 
-  private final ClusterSession session;
-  private final FileStatus status;
-  private final int readBytesMax;
+  private final InputContext context;
+  private final CursorSettings settings;
 
-  private CursorFile(ClusterSession session, FileStatus status, int readBytesMax) {
-    this.readBytesMax = readBytesMax;
-    this.session = session;
-    this.status = status;
+  CursorFile(InputContext context, CursorSettings settings) {
+    this.context = context;
+    this.settings = settings;
   }
 
-  /** Looks the file up, and creates it if it is missing and that is asked for. */
-  static CompletableFuture<CursorFile> open(ClusterSession session, String path, boolean create) {
-    return (create
-            ? AtomicAppend.getOrCreate(session, path, OPTIONS)
-            : session
-                .ask(new MasterRequest.Stat(path), MasterReply.Status.class)
-                .thenApply(MasterReply.Status::status))
-        .thenCompose(
-            status ->
-                status.directory()
-                    ? Steps.fail(
-                        Failure.Kind.IS_A_DIRECTORY,
-                        path + " is a directory, and not the cursor of a consumer")
-                    : completedFuture(new CursorFile(session, status, READ_BYTES_MAX)));
-  }
-
-  /** Returns this file with a lower limit on what {@link #load} reads. */
-  CursorFile limitedTo(long bytes) {
-    return new CursorFile(session, status, (int) Math.min(readBytesMax, bytes));
-  }
-
-  String path() {
-    return status.path();
-  }
-
-  FileId id() {
-    return status.file();
-  }
-
-  String transactionName(Cursor.Header header) {
-    return header.stem() + "-" + status.originalId();
-  }
-
-  /**
-   * Prepares an empty file for its first commit. Processes that do this at the same time get the
-   * same header, so they compete under one transaction name.
-   */
-  CompletableFuture<Cursor.Header> prepare(InputContext context, String input) {
-    CompletableFuture<String> prefix =
-        context.secure()
-            ? session
-                .ask(new MasterRequest.GetPermission(path()), MasterReply.Permissions.class)
-                .thenApply(reply -> "@" + reply.permission().owner() + "/")
-            : completedFuture("");
-    String name = NAME_MARK + CursorPaths.nameOf(path()) + "/" + status.createdMillis();
-    // The retention of the input must not trim a cursor that lies within it.
-    return session
-        .change(
-            id -> new FileChange.SetRetention(id, path(), Retention.FOREVER),
-            MasterReply.Status.class)
+  /** Returns whether a cursor file is still at its path, and a commit is the last of its name. */
+  CompletableFuture<Boolean> isCurrent(FileStatus file, String name, LastCommit commit) {
+    return CursorLoader.lastCommit(context, name, file.file())
         .thenCombine(
-            prefix,
-            (exempted, owner) ->
-                new Cursor.Header(
-                    context.settings().framing(),
-                    owner + name,
-                    CursorPaths.relativize(path(), input)));
+            context.find(file.path()),
+            (last, found) ->
+                last.isSameAs(commit)
+                    && found.map(FileStatus::file).equals(Optional.of(file.file())));
   }
 
-  /** Reads the committed state, which is absent before the first commit. */
-  CompletableFuture<Optional<Cursor>> load() {
-    CompletableFuture<Optional<Cursor>> loaded =
-        session
-            .reader(id())
-            .thenCompose(
-                reader ->
-                    reader
-                        .length()
-                        .thenCompose(
-                            length ->
-                                length == 0
-                                    ? completedFuture(Optional.empty())
-                                    : readEnd(reader, length, FIRST_READ_BYTES)));
-    // Another process may have committed a checkpoint and trimmed the file meanwhile.
-    return Steps.recover(loaded, Set.of(Failure.Kind.TRIMMED), this::load);
-  }
-
-  /** Reads ever more of the end of the file, until that includes the last checkpoint. */
-  private CompletableFuture<Optional<Cursor>> readEnd(
-      FileReadSession reader, long length, int bytes) {
-    long first = reader.firstOffset();
-    if (first > length) {
-      return load();
-    } else if (first == length) {
-      return damaged();
+  /** Commits, and returns nothing if the commit was refused because it is not the next one. */
+  CompletableFuture<Optional<LastCommit>> commit(CursorCommit commit) {
+    if (commit.checkpoint() && commit.text().length() > Cursor.CHECKPOINT_BYTES_MAX) {
+      return OperationFailed.future(
+          Failure.of(
+              Failure.Kind.LIMIT_EXCEEDED,
+              "the positions do not fit the cursor "
+                  + commit.file().path()
+                  + "; read the parts of the input separately",
+              Cursor.CHECKPOINT_BYTES_MAX));
     }
-    long from = Math.max(first, length - bytes);
-    return reader
-        .read(from, (int) (length - from), length)
+    // The outputs are looked up while the transaction begins.
+    CompletableFuture<List<Optional<FileStatus>>> existing =
+        Steps.map(List.copyOf(commit.outputs().keySet()), context::find);
+    return new AtomicAppend(context.session(), settings.writer())
+        .commit(
+            commit.name(),
+            commit.sequence(),
+            () -> isCurrent(commit.file(), commit.name(), commit.follows()),
+            () -> existing.thenCompose(found -> parts(commit, found)))
+        .thenApply(committed -> committed.map(each -> LastCommit.of(each, commit.file().file())))
         .thenCompose(
-            slices -> {
-              Cursor cursor = Cursor.parse(InputFile.joined(new byte[0], slices));
-              if (cursor != null) {
-                return completedFuture(Optional.of(cursor));
-              }
-              return from == first || bytes >= READ_BYTES_MAX
-                  ? damaged()
-                  : bytes >= readBytesMax
-                      ? Steps.fail(
-                          Failure.Kind.LIMIT_EXCEEDED, path() + " is too large to be read here")
-                      : readEnd(reader, length, 4 * bytes);
-            });
+            last ->
+                last.isPresent() && commit.checkpoint()
+                    ? trim(commit, last.get())
+                    : completedFuture(last));
   }
 
-  private <T> CompletableFuture<T> damaged() {
-    return Steps.fail(
-        Failure.Kind.INVALID_ARGUMENT,
-        path()
-            + " holds no position of a consumer: it is another kind of file, or was edited, or was"
-            + " written by a newer version");
+  private CompletableFuture<List<AtomicAppend.Part>> parts(
+      CursorCommit commit, List<Optional<FileStatus>> existing) {
+    Iterator<Optional<FileStatus>> found = existing.iterator();
+    AtomicAppend.Part cursor = new AtomicAppend.Part(commit.file().file(), commit.text());
+    return Steps.map(
+            List.copyOf(commit.outputs().entrySet()),
+            each -> output(each.getKey(), found.next(), each.getValue()))
+        .thenApply(outputs -> Stream.concat(Stream.of(cursor), outputs.stream()).toList());
   }
 
-  /** Returns the last committed sequence of the consumer's transactions, or 0. */
-  CompletableFuture<Long> lastSequence(Cursor.Header header) {
-    return Steps.recover(
-        session
-            .ask(
-                new MasterRequest.GetLastCommit(transactionName(header)),
-                MasterReply.Transaction.class)
-            .thenApply(reply -> reply.status().sequence()),
-        Set.of(Failure.Kind.NOT_FOUND),
-        () -> completedFuture(0L));
+  private CompletableFuture<AtomicAppend.Part> output(
+      String path, Optional<FileStatus> found, Slice bytes) {
+    return found
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(() -> context.create(path, FileOptions.DEFAULT))
+        .thenCompose(
+            target ->
+                target.directory()
+                    ? Steps.fail(
+                        Failure.Kind.IS_A_DIRECTORY, "the output " + path + " is a directory")
+                    : completedFuture(new AtomicAppend.Part(target.file(), bytes)));
   }
 
   /**
-   * Drops what precedes an offset. A failure is ignored, because the next checkpoint makes up for
-   * it. A trim takes a path, so the current one is looked up first.
+   * Drops the old history before a checkpoint. A failure is ignored, because the next checkpoint
+   * makes up for it. A trim takes a path, so the current one is looked up first.
    */
-  CompletableFuture<Boolean> trim(long offset) {
-    return session
-        .ask(new MasterRequest.StatFile(id()), MasterReply.Status.class)
+  private CompletableFuture<Optional<LastCommit>> trim(CursorCommit checkpoint, LastCommit last) {
+    long offset = last.cursorLength() - checkpoint.text().length() - settings.historyBytes();
+    return offset <= 0
+        ? completedFuture(Optional.of(last))
+        : context
+            .session()
+            .ask(new MasterRequest.StatFile(checkpoint.file().file()), MasterReply.Status.class)
+            .thenCompose(
+                current ->
+                    context.change(id -> new FileChange.Trim(id, current.status().path(), offset)))
+            .handle((trimmed, thrown) -> Optional.of(last));
+  }
+
+  /**
+   * Replaces the whole state of a consumer, and returns false if its cursor has changed since the
+   * snapshot.
+   */
+  CompletableFuture<Boolean> rewrite(
+      CursorSnapshot old, String input, CursorNotes notes, List<Position> positions) {
+    String path = old.file().path();
+    Cursor.Header before = old.cursor().header();
+    Cursor.Header header =
+        new Cursor.Header(before.framing(), before.stem(), CursorPaths.relativize(path, input));
+    if (old.needsNewFileFor(context.user())) {
+      return replace(old, header, notes, positions);
+    } else if (old.last().equals(LastCommit.HIDDEN)) {
+      return OperationFailed.future(old.notOwner());
+    }
+    return checkpoint(old.file(), old.last(), header, notes, positions);
+  }
+
+  private CompletableFuture<Boolean> checkpoint(
+      FileStatus file,
+      LastCommit follows,
+      Cursor.Header header,
+      CursorNotes notes,
+      List<Position> positions) {
+    long sequence = Math.max(0, follows.sequence()) + 1;
+    // The retention of the input must not trim a cursor that lies within it.
+    CompletableFuture<FileStatus> exempted =
+        follows.equals(LastCommit.NONE)
+            ? context.change(id -> new FileChange.SetRetention(id, file.path(), Retention.FOREVER))
+            : completedFuture(file);
+    return exempted
+        .thenCompose(done -> CursorLoader.binding(context, file, header))
+        .thenApply(
+            binding ->
+                Cursor.checkpoint(
+                    header, notes.with(binding), positions, sequence, context.clock().wallMillis()))
         .thenCompose(
-            current ->
-                session.change(
-                    id -> new FileChange.Trim(id, current.status().path(), offset),
-                    MasterReply.Status.class))
-        .handle((trimmed, thrown) -> thrown == null);
+            text ->
+                commit(
+                    new CursorCommit(
+                        file,
+                        header.transactionName(file),
+                        follows,
+                        sequence,
+                        Slice.of(text),
+                        true,
+                        Map.of())))
+        .thenApply(Optional::isPresent);
+  }
+
+  /**
+   * Moves a consumer to a new file, and so to a new transaction name. The old file is replaced only
+   * if it has not grown, and no commit can append to it afterwards. So the processes of a former
+   * owner cannot commit beside those of the new one.
+   */
+  private CompletableFuture<Boolean> replace(
+      CursorSnapshot old, Cursor.Header header, CursorNotes notes, List<Position> positions) {
+    String path = old.file().path();
+    String temporary =
+        CursorPaths.child(
+            CursorPaths.directoryOf(path),
+            "." + CursorPaths.nameOf(path) + "." + Long.toHexString(context.clock().nanos()));
+    FileChange.Condition unchanged =
+        new FileChange.Condition(old.file().file(), old.bytes().length());
+    CompletableFuture<Boolean> replaced =
+        createLike(old, temporary)
+            .thenCompose(
+                file ->
+                    checkpoint(
+                        file,
+                        LastCommit.NONE,
+                        new Cursor.Header(
+                            header.framing(),
+                            Cursor.Header.stemOf(path, old.permission(), file),
+                            header.input()),
+                        notes,
+                        positions))
+            .thenCompose(
+                written ->
+                    written
+                        ? context.change(
+                            id -> new FileChange.ReplaceIf(id, path, temporary, unchanged))
+                        : Steps.fail(Failure.Kind.PRECONDITION_FAILED, temporary + " has changed"))
+            .thenApply(file -> true);
+    return replaced.exceptionallyCompose(
+        thrown -> discard(temporary, path, OperationFailed.failureOf(thrown)));
+  }
+
+  private CompletableFuture<FileStatus> createLike(CursorSnapshot old, String path) {
+    Permission permission = old.permission();
+    if (permission == null) {
+      return context.change(id -> new MasterRequest.CreateFile(id, path, OPTIONS, false, true));
+    }
+    return context.change(
+        id ->
+            new FileChange.CreateWithMode(
+                id, path, false, OPTIONS, false, List.of(), permission.mode()));
+  }
+
+  private CompletableFuture<Boolean> discard(String temporary, String path, Failure cause) {
+    CompletableFuture<Boolean> outcome =
+        switch (cause.kind()) {
+          case PRECONDITION_FAILED -> completedFuture(false);
+          case PERMISSION_DENIED ->
+              Steps.fail(
+                  cause.kind(),
+                  "cannot take over the cursor "
+                      + path
+                      + ": "
+                      + cause.message()
+                      + "; let its owner write "
+                      + CursorPaths.directoryOf(path));
+          default -> OperationFailed.future(cause);
+        };
+    return context
+        .session()
+        .change(id -> new MasterRequest.Delete(id, temporary, false), MasterReply.Deleted.class)
+        .handle((deleted, thrown) -> outcome)
+        .thenCompose(Function.identity());
   }
 }

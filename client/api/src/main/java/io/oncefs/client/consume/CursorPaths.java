@@ -1,5 +1,6 @@
 package io.oncefs.client.consume;
 
+import io.oncefs.common.ShellWord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -25,6 +26,31 @@ public final class CursorPaths {
 
   static String nameOf(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
+  }
+
+  static String directoryOf(String path) {
+    return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+  }
+
+  /** Returns whether a path is the default directory for the cursors of some file. */
+  static boolean isBesideFile(String path) {
+    String name = nameOf(path);
+    return name.startsWith(".") && name.endsWith(DIRECTORY) && !name.equals(DIRECTORY);
+  }
+
+  /** Returns the command that resets the consumer with this cursor and input. */
+  static String resetCommand(String cursor, String input, String option) {
+    String directory = directoryOf(cursor);
+    boolean isDefault =
+        directory.equals(defaultDirectory(input, true))
+            || directory.equals(defaultDirectory(input, false));
+    return "oncefs consumer reset "
+        + ShellWord.of(nameOf(cursor))
+        + " "
+        + ShellWord.of(input)
+        + (isDefault ? "" : " --cursor-dir " + ShellWord.of(directory))
+        + " "
+        + option;
   }
 
   /** Returns a path relative to the directory of a cursor file. */

@@ -6,25 +6,27 @@ import java.util.Locale;
 /** Finds the records in the bytes of a file. */
 public enum Framing {
   /**
-   * A record ends with a line feed, or with the end of a finished file. Its value lacks the line
-   * feed, a carriage return before it, and a UTF-8 byte order mark at the start of the file.
+   * A record ends with a line feed, or with the end of an upload or a finished file. Its value
+   * lacks the line feed, a carriage return before it, and a UTF-8 byte order mark at the start of
+   * the file.
    */
   LINES {
     @Override
-    Frame next(byte[] bytes, int from, boolean startsFile, boolean endsFile, int valueMax) {
-      int start = startsFile && hasByteOrderMark(bytes, from) ? from + 3 : from;
+    Frame next(
+        byte[] bytes, int from, int to, boolean startsFile, boolean endsRecord, int valueMax) {
+      int start = startsFile && hasByteOrderMark(bytes, from, to) ? from + 3 : from;
       int end = start;
-      while (end < bytes.length && bytes[end] != '\n') {
+      while (end < to && bytes[end] != '\n') {
         end++;
       }
       int valueEnd = end > start && bytes[end - 1] == '\r' ? end - 1 : end;
       // The first two bytes of a file may still turn out to be part of a byte order mark.
-      boolean undecided = startsFile && !endsFile && end == bytes.length && end - from < 3;
+      boolean undecided = startsFile && !endsRecord && end == to && end - from < 3;
       if (valueEnd - start > valueMax && !undecided) {
         return new Frame.Malformed("has no line feed within the limit of " + valueMax + " bytes");
-      } else if (end < bytes.length) {
+      } else if (end < to) {
         return new Frame.Complete(start, valueEnd, end + 1);
-      } else if (!endsFile) {
+      } else if (!endsRecord) {
         return new Frame.Incomplete();
       }
       return start == end ? new Frame.Blank(end) : new Frame.Complete(start, valueEnd, end);
@@ -34,18 +36,19 @@ public enum Framing {
   /** A record is a 4-byte big-endian length, followed by a value of that many bytes. */
   LENGTH_PREFIXED {
     @Override
-    Frame next(byte[] bytes, int from, boolean startsFile, boolean endsFile, int valueMax) {
+    Frame next(
+        byte[] bytes, int from, int to, boolean startsFile, boolean endsRecord, int valueMax) {
       int start = from + Integer.BYTES;
-      if (start <= bytes.length) {
+      if (start <= to) {
         long length = Integer.toUnsignedLong(ByteBuffer.wrap(bytes).getInt(from));
         if (length > valueMax) {
           return new Frame.Malformed(
               "has the length prefix " + length + ", but the limit is " + valueMax + " bytes");
-        } else if (start + length <= bytes.length) {
+        } else if (start + length <= to) {
           return new Frame.Complete(start, start + (int) length, start + (int) length);
         }
       }
-      return endsFile
+      return endsRecord
           ? new Frame.Malformed("is incomplete, and the file is finished")
           : new Frame.Incomplete();
     }
@@ -67,20 +70,21 @@ public enum Framing {
   }
 
   /**
-   * Examines the record that begins at an index within the array.
+   * Examines the record that begins at an index, in the bytes before the index {@code to}.
    *
    * @param startsFile whether that index is the offset 0 of the file
-   * @param endsFile whether the array ends where a finished file does
+   * @param endsRecord whether no record can continue beyond {@code to}
    */
-  abstract Frame next(byte[] bytes, int from, boolean startsFile, boolean endsFile, int valueMax);
+  abstract Frame next(
+      byte[] bytes, int from, int to, boolean startsFile, boolean endsRecord, int valueMax);
 
   /** Returns the name that options and cursors use. */
   public String text() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static boolean hasByteOrderMark(byte[] bytes, int from) {
-    return bytes.length - from >= 3
+  private static boolean hasByteOrderMark(byte[] bytes, int from, int to) {
+    return to - from >= 3
         && bytes[from] == (byte) 0xef
         && bytes[from + 1] == (byte) 0xbb
         && bytes[from + 2] == (byte) 0xbf;

@@ -1,46 +1,59 @@
 package io.oncefs.client.consume;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.oncefs.common.Checks.invariant;
+import static java.util.Objects.requireNonNull;
 
-import io.oncefs.client.consume.Framing.Frame;
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.session.common.OperationFailed;
-import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.client.core.Failure.Kind;
+import io.oncefs.client.core.RecordEnds;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileStatus;
-import io.oncefs.protocol.file.Revisions;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of one file. {@link #measure} checks the position against the file, and {@link
- * #read} then returns the records up to the measured length. One call runs at a time.
+ * The state machine of one file of an input. It does no I/O.
  *
- * <p>The position moves only past records that were handed over, or past a loss that the settings
- * allow to skip. So any call can be repeated after it has failed.
+ * <pre>
+ * from                       event                                  to
+ * NEW, UNMEASURED, EXAMINED  a lookup finds unread bytes            READABLE
+ * NEW, UNMEASURED, EXAMINED  a lookup finds none                    EXAMINED
+ * NEW, UNMEASURED, EXAMINED  a lookup finds no file                 GONE
+ * READABLE                   no complete record is left             EXAMINED
+ * READABLE, EXAMINED         a failure, or a problem that stops it  UNMEASURED
+ * EXCLUDED                   it is listed under another name        UNMEASURED
+ * </pre>
+ *
+ * <p>The position moves only past records that were handed over, or by a skip that {@link Problems}
+ * has recorded. So the reader can go on after any failure.
  */
 final class InputFile {
-  private static final int READ_BYTES = 2 * FileReadSession.PIECE_BYTES;
+  private static final String SKIP_MALFORMED =
+      "to skip it, set the option skipMalformed (--skip-malformed)";
 
-  /** How far to look back from an offset for the end of a line. */
-  private static final int LOOK_BACK_BYTES = 64 << 10;
-
-  private static final byte[] NO_BYTES = new byte[0];
+  private static final int OUTDATED_READS_MAX = 3;
 
   /** The failures of a read after which a new measurement tells whether the position is lost. */
-  private static final Set<Failure.Kind> OUTDATED =
-      Set.of(
-          Failure.Kind.TRIMMED,
-          Failure.Kind.TRUNCATED,
-          Failure.Kind.ROLLED_BACK,
-          Failure.Kind.NOT_FOUND);
+  private static final Set<Kind> OUTDATED =
+      Set.of(Kind.TRIMMED, Kind.TRUNCATED, Kind.ROLLED_BACK, Kind.NOT_FOUND);
+
+  /** How much is known about the bytes after the position. */
+  enum State {
+    /** It may be a restored copy of a file that was read, so its position must not be stored. */
+    NEW,
+    /** The position has not been checked against the file. */
+    UNMEASURED,
+    /** Measured bytes follow the position. */
+    READABLE,
+    /** The measured bytes hold no further record for this reader. */
+    EXAMINED,
+    /** The globs leave it out. It keeps its position in case they change. */
+    EXCLUDED,
+    /** Its position can be dropped. */
+    GONE
+  }
 
   /** Where the file was last found. */
   enum Place {
@@ -53,48 +66,92 @@ final class InputFile {
     /** Outside the input. */
     LEFT,
     /** In the trash, from where it can still be read, and may come back. */
-    DELETED,
-    /** Nowhere that matters any more. Its position can be dropped. */
-    GONE
+    DELETED
   }
 
-  private final InputContext context;
-  private final InputPath input;
-  private final boolean followsMoves;
-
-  private Position position;
-  private String path;
-  private Place place = Place.UNLISTED;
-
-  /** Records that end after this offset are not read. */
-  private long bound = Long.MAX_VALUE;
-
-  /** Set while measured bytes remain to be examined. */
-  private @Nullable FileReadSession reader;
-
-  private long length = -1;
-  private Revisions revisions = Revisions.NONE;
-  private boolean finished;
-  private long measuredMillis;
-  private boolean hadOpenTail;
-
-  /** Whether the measured bytes were examined, and hold no further complete record. */
-  private boolean examined;
-
-  /** From {@link #index} on, it has the bytes that follow the position. */
-  private byte[] buffer = NO_BYTES;
-
-  private int index;
+  /**
+   * Where the file is.
+   *
+   * @param entry its entry in the last listing; set exactly if the place is {@code LISTED}
+   * @param vouched whether the file is known to have been in the input. That is not so if only a
+   *     cursor says it, and another user can write that cursor.
+   */
+  private record Location(Place place, String path, @Nullable FileStatus entry, boolean vouched) {
+    Location at(Place newPlace) {
+      return new Location(newPlace, path, null, vouched);
+    }
+  }
 
   /**
-   * @param followsMoves whether the file stays an input wherever it is moved
+   * Records that end after the offset are not read.
+   *
+   * @param planned set if another reader has found a record's end there
    */
-  InputFile(InputContext context, InputPath input, Position position, boolean followsMoves) {
-    this.context = context;
-    this.input = input;
-    this.followsMoves = followsMoves;
+  private record Bound(long offset, @Nullable Range planned) {
+    static final Bound NONE = new Bound(Long.MAX_VALUE, null);
+  }
+
+  private final InputRules rules;
+  private final Problems problems;
+
+  /** The files that had this one's name when it was first listed. */
+  private final List<FileId> predecessors;
+
+  private State state;
+
+  /** Is within the last measurement while the state is {@code READABLE}. */
+  private Position position;
+
+  private Location location;
+
+  /** Is never before the position while the state is {@code READABLE}. */
+  private Bound bound = Bound.NONE;
+
+  /** The last measurement. It is set while the state is {@code READABLE}. */
+  private Probe.@Nullable Measured measured;
+
+  /** Whether the file was looked up since a listing last showed a change of it. */
+  private boolean current;
+
+  /** Set exactly while the state is {@code READABLE}. */
+  private @Nullable RecordScanner scanner;
+
+  /** How many reads in a row have found the measurement outdated. */
+  private int outdatedReads;
+
+  private InputFile(
+      InputRules rules,
+      Problems problems,
+      Position position,
+      State state,
+      boolean vouched,
+      List<FileId> predecessors) {
+    this.rules = rules;
+    this.problems = problems;
     this.position = position;
-    this.path = input.resolve(position.name());
+    this.state = state;
+    this.location =
+        new Location(Place.UNLISTED, rules.input().resolve(position.name()), null, vouched);
+    this.predecessors = predecessors;
+  }
+
+  /** Returns a file that continues at a stored position. */
+  static InputFile resumed(
+      InputRules rules, Problems problems, Position position, boolean vouched) {
+    State state =
+        rules.input().filter().selects(position.name()) ? State.UNMEASURED : State.EXCLUDED;
+    return new InputFile(rules, problems, position, state, vouched, List.of());
+  }
+
+  /** Returns a file that has no position yet. The bytes of a restored file are always sealed. */
+  static InputFile discovered(
+      InputRules rules, Problems problems, FileStatus entry, List<FileId> predecessors) {
+    State state = entry.sealedLength() == 0 ? State.UNMEASURED : State.NEW;
+    return new InputFile(rules, problems, rules.startOf(entry), state, true, predecessors);
+  }
+
+  State state() {
+    return state;
   }
 
   Position position() {
@@ -102,497 +159,499 @@ final class InputFile {
   }
 
   String path() {
-    return path;
+    return bound.planned() == null ? location.path() : bound.planned().path();
   }
 
   Place place() {
-    return place;
+    return location.place();
   }
 
   /** Returns the last known length, or -1 if there is none. */
   long length() {
-    return length;
+    return measured == null ? -1 : measured.measurement().length();
   }
 
-  /** Returns whether {@link #read} has bytes to examine. */
-  boolean isReadable() {
-    return reader != null;
+  private Measurement measurement() {
+    return requireNonNull(measured).measurement();
   }
 
   /** Returns whether the last listing showed an open tail, which can grow unnoticed. */
   boolean hadOpenTail() {
-    return hadOpenTail;
+    return location.entry() != null && location.entry().openTail();
   }
 
-  /** Returns whether all known bytes were examined. */
-  boolean isExamined() {
-    return examined;
+  /** Returns whether the file must be looked up without delay. */
+  boolean isDue() {
+    return state == State.NEW || state == State.UNMEASURED || (state == State.EXAMINED && !current);
+  }
+
+  /** Returns whether the position is kept only in case the file becomes an input again. */
+  boolean isRetired() {
+    return state == State.EXCLUDED
+        || (state == State.EXAMINED && position.complete() && hasDeparted());
+  }
+
+  private boolean hasDeparted() {
+    return place() == Place.LEFT || place() == Place.DELETED;
+  }
+
+  /** Returns whether the examined bytes end within a record. */
+  boolean isIncomplete() {
+    return state == State.EXAMINED
+        && !position.complete()
+        && position.offset() < length()
+        && length() <= bound.offset();
   }
 
   /** Returns whether no further record will be read. A file without a bound may be undeleted. */
   boolean hasEnded() {
-    boolean mayReturn = place == Place.DELETED && !finished && bound == Long.MAX_VALUE;
-    return place == Place.GONE
-        || (examined && !mayReturn && (position.complete() || length >= bound));
+    boolean bounded = !bound.equals(Bound.NONE);
+    return switch (state) {
+      case NEW, UNMEASURED, READABLE -> false;
+      case EXAMINED -> bounded || (position.complete() && measurement().finished());
+      case EXCLUDED -> bounded;
+      case GONE -> true;
+    };
   }
 
-  long bound() {
-    return bound;
+  void stopAt(long offset, @Nullable Range planned) {
+    bound = new Bound(offset, planned);
+    checkInvariants();
   }
 
-  void stopAt(long offset) {
-    bound = offset;
+  /** Drops the measured bytes, so that the file is looked up again. */
+  void invalidate() {
+    enter(state == State.NEW ? State.NEW : State.UNMEASURED);
   }
 
-  /**
-   * Notes the file's entry in a listing, and returns whether its sealed bytes show that there is
-   * nothing to measure or read.
-   */
-  boolean onListed(FileStatus status) {
-    place = Place.LISTED;
-    path = status.path();
-    hadOpenTail = status.openTail();
-    boolean closed = status.access() != FileStatus.Access.WRITABLE;
+  private void enter(State next) {
+    state = next;
+    scanner = null;
+    checkInvariants();
+  }
+
+  void onListed(FileStatus entry) {
+    current &= entry.equals(location.entry());
+    location = new Location(Place.LISTED, entry.path(), entry, true);
+    boolean finished = entry.access() != FileStatus.Access.WRITABLE;
+    boolean atEnd =
+        !entry.openTail()
+            && position.offset() == entry.sealedLength()
+            && position.isWithin(entry.sealedLength(), entry.revisions());
     position =
         position
-            .foundAs(new Position.Key(context.cluster(), status.file().value()), input.nameOf(path))
-            .withComplete(position.complete() && closed);
-    if (status.openTail() || isReadable()) {
-      return false;
+            .foundAs(rules.keyOf(entry), rules.input().nameOf(entry.path()))
+            .withComplete(atEnd && finished);
+    if (atEnd) {
+      Measurement sealed =
+          new Measurement(
+              entry.firstOffset(),
+              entry.sealedLength(),
+              entry.revisions(),
+              finished,
+              RecordEnds.NONE);
+      measured = new Probe.Measured(null, sealed, position.sinceMillis(), 0, false);
+      current = true;
+      enter(State.EXAMINED);
+    } else if (state == State.EXCLUDED || (state == State.EXAMINED && !current)) {
+      enter(State.UNMEASURED);
     }
-    if (position.offset() == status.sealedLength()
-        && position.isWithin(status.sealedLength(), status.revisions())) {
-      length = status.sealedLength();
-      revisions = status.revisions();
-      finished = closed;
-      examined = true;
-      position = position.withComplete(closed);
-      return true;
-    }
-    return isUnchanged(status.sealedLength(), status.revisions(), closed)
-        && status.firstOffset() <= position.offset();
-  }
-
-  private boolean isUnchanged(long newLength, Revisions newRevisions, boolean newFinished) {
-    return examined
-        && newLength == length
-        && newRevisions.equals(revisions)
-        && newFinished == finished;
   }
 
   void onUnlisted() {
-    place = place == Place.LISTED ? Place.UNLISTED : place;
+    if (place() == Place.LISTED) {
+      location = location.at(Place.UNLISTED);
+      current = false;
+    }
   }
 
-  /** Looks the file up, and fails if the position is lost. */
-  CompletableFuture<Boolean> measure() {
-    release();
-    if (position.key().cluster() != context.cluster()) {
-      return onMissing("was read on another cluster, and this cluster has no copy of it");
-    }
-    CompletableFuture<Boolean> measured =
-        (place == Place.LISTED ? completedFuture(true) : locate())
-            .thenCompose(located -> open())
-            .thenCompose(this::check);
-    return measured.exceptionallyCompose(
-        thrown -> {
-          Failure.Kind kind = OperationFailed.failureOf(thrown).kind();
-          if (kind == Failure.Kind.NOT_FOUND && place == Place.LISTED) {
-            place = Place.UNLISTED;
-            return measure();
-          }
-          return kind == Failure.Kind.NOT_FOUND
-                  || (kind == Failure.Kind.PERMISSION_DENIED && place == Place.DELETED)
-              ? onMissing("was removed, and may have had further records")
-              : CompletableFuture.failedFuture(thrown);
-        });
+  Probe probe() {
+    invariant(isDue() || state == State.EXAMINED, "%s is looked up while it is %s", path(), state);
+    Probe.Scope unlisted =
+        position.complete() && !rules.assigned()
+            ? Probe.Scope.LOCATE
+            : Probe.Scope.LOCATE_AND_MEASURE;
+    Range planned = bound.planned();
+    return new Probe(
+        planned == null ? position : planned.to(),
+        planned != null,
+        location.path(),
+        place() == Place.LISTED ? Probe.Scope.MEASURE : unlisted,
+        state == State.NEW ? predecessors : null);
   }
 
-  /** Finds the present path and place of a file that was not listed. */
-  CompletableFuture<Boolean> locate() {
-    CompletableFuture<Place> found =
-        context
-            .session()
-            .ask(new MasterRequest.StatFile(id()), MasterReply.Status.class)
-            .thenApply(
-                reply -> {
-                  path = reply.status().path();
-                  if (followsMoves || input.contains(path)) {
-                    return Place.UNLISTED;
-                  }
-                  return reply.status().openTail() ? Place.LEAVING : Place.LEFT;
-                });
-    return Steps.recover(found, InputPath.ABSENT, () -> completedFuture(Place.DELETED))
-        .thenApply(
-            newPlace -> {
-              examined &= newPlace == place;
-              place = newPlace;
-              return true;
-            });
+  void onFound(Probe.Finding finding) {
+    current = true;
+    if (finding instanceof Probe.Measured found) {
+      onMeasured(found);
+    } else if (finding instanceof Probe.Located found) {
+      relocate(found.status());
+      enter(State.EXAMINED);
+    } else if (finding instanceof Probe.Failed failed) {
+      onFailure(failed.failure());
+    } else {
+      onRemoved(!rules.assigned());
+    }
   }
 
-  private FileId id() {
-    return new FileId(position.key().file());
+  private void relocate(@Nullable FileStatus status) {
+    if (status == null) {
+      location = location.at(Place.DELETED);
+    } else if (rules.assigned() || rules.input().contains(status.path())) {
+      location = new Location(Place.UNLISTED, status.path(), null, true);
+    } else {
+      Place place = status.openTail() && !position.complete() ? Place.LEAVING : Place.LEFT;
+      location =
+          location.vouched() ? new Location(place, status.path(), null, true) : location.at(place);
+    }
   }
 
-  /** Measures the file with a new reader, which never returns bytes of a later revision. */
-  private CompletableFuture<FileReadSession> open() {
-    long millis = context.clock().wallMillis();
-    return context
-        .session()
-        .reader(id())
-        .thenCompose(
-            opened ->
-                opened
-                    .length()
-                    .thenApply(
-                        measured -> {
-                          examined = isUnchanged(measured, opened.revisions(), opened.isFinished());
-                          length = measured;
-                          revisions = opened.revisions();
-                          finished = opened.isFinished();
-                          measuredMillis = millis;
-                          return opened;
-                        }));
+  private void onFailure(Failure failure) {
+    invalidate();
+    if (failure.kind() == Kind.NOT_FOUND && place() == Place.LISTED) {
+      onUnlisted();
+    } else if (failure.kind() == Kind.NOT_FOUND) {
+      onRemoved(false);
+    } else if (failure.kind() != Kind.PERMISSION_DENIED) {
+      problems.fail(failure);
+    } else if (place() == Place.LISTED || rules.assigned()) {
+      problems.fail(InputPath.unreadable(path(), failure));
+    } else if (position.complete()
+        || problems.skipsLoss(
+            rest("has left the input, and this user may no longer read it"),
+            Kind.PERMISSION_DENIED,
+            0)) {
+      retire(Place.LEFT);
+    }
   }
 
-  private CompletableFuture<Boolean> onMissing(String what) {
-    if (!position.complete()) {
-      Failure lost =
-          Failure.of(
-              Failure.Kind.NOT_FOUND,
-              path + " " + what + "; the position in it is " + position.offset());
-      if (!maySkip(lost, "forgetting the file")) {
-        return OperationFailed.future(lost);
-      }
+  private void onRemoved(boolean mayReturn) {
+    invalidate();
+    String what =
+        position.key().cluster() == rules.cluster()
+            ? "was removed, and may have had further records"
+            : "was read on another cluster, and this cluster has no copy of it";
+    boolean isRead = position.complete() && bound.planned() == null;
+    if (!isRead && !problems.skipsLoss(rest(what), Kind.NOT_FOUND, 0)) {
+      return;
     }
-    place = Place.GONE;
-    return completedFuture(true);
+    if (mayReturn) {
+      retire(Place.DELETED);
+    } else {
+      enter(State.GONE);
+    }
   }
 
-  private CompletableFuture<Boolean> check(FileReadSession opened) {
-    long offset = position.offset();
-    if (!position.isWithin(length, revisions)) {
-      long unchanged = unchangedBytes();
-      Failure cut =
-          Failure.of(
-              Failure.Kind.TRUNCATED,
-              path
-                  + " was read up to offset "
-                  + offset
-                  + ", but only its first "
-                  + unchanged
-                  + " bytes are still the same: it was truncated, or has lost its end in a restore"
-                  + " or a failover",
-              unchanged);
-      if (!skipTo(unchanged, cut)) {
-        return OperationFailed.future(cut);
-      }
-    }
-    if (bound != Long.MAX_VALUE && length < bound) {
-      Failure cut =
-          Failure.of(
-              Failure.Kind.TRUNCATED,
-              path
-                  + " was to be read up to offset "
-                  + bound
-                  + ", but was truncated to "
-                  + length
-                  + " bytes",
-              length);
-      if (!maySkip(cut, "ending there")) {
-        return OperationFailed.future(cut);
-      }
-      bound = length;
-    }
-    long first = opened.firstOffset();
-    if (first > length) {
-      // The trim came after the measurement.
-      return open().thenCompose(this::check);
-    }
-    if (position.offset() < first) {
-      Failure trimmed =
-          Failure.of(
-              Failure.Kind.TRIMMED,
-              "the bytes of "
-                  + path
-                  + " from offset "
-                  + position.offset()
-                  + " to "
-                  + first
-                  + " were trimmed before they were read",
-              first);
-      if (!skipTo(first, trimmed)) {
-        return OperationFailed.future(trimmed);
-      }
-    }
-    if (position.offset() >= limit()) {
-      return onExamined();
-    }
-    reader = examined ? null : opened;
-    return completedFuture(true);
+  /** Describes the loss of whatever follows the position. */
+  private Skip rest(String what) {
+    return new Skip(
+        path(),
+        position.offset(),
+        Skip.UNKNOWN,
+        path() + " " + what + "; the position in it is " + position.offset(),
+        "giving up the rest of the file");
   }
 
-  /** Returns the offset at which the file first differs from what was read. */
-  private long unchangedBytes() {
-    return revisions.entries().stream()
-        .filter(each -> each.number() > position.revision())
-        .mapToLong(Revisions.Entry::start)
-        .reduce(Math.min(length, position.offset()), Math::min);
+  /** Gives up a file that has left the input, until it is listed again. */
+  private void retire(Place place) {
+    position = position.withComplete(true);
+    location = location.at(place);
+    enter(State.EXAMINED);
   }
 
-  private boolean skipTo(long offset, Failure lost) {
-    examined = false;
-    boolean skips = maySkip(lost, "continuing at offset " + offset);
-    if (skips) {
-      position = position.at(offset, revisions);
+  private void onMeasured(Probe.Measured found) {
+    Place before = place();
+    if (before != Place.LISTED) {
+      relocate(found.status());
     }
+    Measurement file = found.measurement();
+    boolean unchanged =
+        state == State.EXAMINED
+            && before == place()
+            && measured != null
+            && file.equals(measurement());
+    measured = found;
+    if (unchanged) {
+      return;
+    }
+    invalidate();
+    if (found.salvaged()) {
+      renumber();
+    }
+    if (!location.vouched()
+        && (position.offset() != file.length()
+            || !position.isWithin(file.length(), file.revisions()))) {
+      onUnvouched();
+    } else if (passRestored(found.restoredLength())
+        && passCut(file)
+        && passCutBound(file)
+        && passTrim(file)) {
+      beginScan(file);
+    }
+  }
+
+  /** Gives the positions the revisions that the same bytes have now. */
+  private void renumber() {
+    Range planned = bound.planned();
+    position = at(position.offset());
+    if (planned != null) {
+      bound =
+          new Bound(
+              bound.offset(), new Range(planned.path(), planned.from(), at(planned.to().offset())));
+    }
+  }
+
+  private void onUnvouched() {
+    if (position.complete()
+        || problems.skipsIf(
+            rules.settings().skipLost(),
+            rest("is not in the input, and another user can write the cursor that names it"),
+            Kind.PERMISSION_DENIED,
+            0,
+            "run the consumer as the cursor's owner, with a cursor that nobody else may write, or "
+                + InputRules.SKIP_LOST
+                + " (--skip-lost)")) {
+      retire(Place.LEFT);
+    }
+  }
+
+  /** Like the other checks of a measurement, it returns whether the reader can go on. */
+  private boolean passRestored(long restoredLength) {
+    boolean passed =
+        restoredLength == 0
+            || skipTo(
+                restoredLength,
+                Kind.TRUNCATED,
+                path()
+                    + " was restored from a snapshot or a copy, so the records before offset "
+                    + restoredLength
+                    + " may have been read already");
+    state = passed ? State.UNMEASURED : state;
+    return passed;
+  }
+
+  private boolean passCut(Measurement file) {
+    long unchanged = position.unchangedBytes(file.length(), file.revisions());
+    return position.isWithin(file.length(), file.revisions())
+        || skipTo(
+            unchanged,
+            Kind.TRUNCATED,
+            path()
+                + " was read up to offset "
+                + position.offset()
+                + ", but only its first "
+                + unchanged
+                + " bytes are still the same: it was truncated, or has lost its end in a restore or"
+                + " a failover");
+  }
+
+  private boolean passCutBound(Measurement file) {
+    Range planned = bound.planned();
+    long left =
+        planned == null
+            ? file.length()
+            : planned.to().unchangedBytes(file.length(), file.revisions());
+    if (bound.equals(Bound.NONE) || left >= bound.offset()) {
+      return true;
+    }
+    String problem =
+        path()
+            + " was to be read up to offset "
+            + bound.offset()
+            + ", but was truncated to "
+            + left
+            + " bytes";
+    boolean skips =
+        problems.skipsLoss(
+            new Skip(path(), left, bound.offset() - left, problem, "ending there"),
+            Kind.TRUNCATED,
+            left);
+    bound = skips ? new Bound(left, planned) : bound;
     return skips;
   }
 
-  private boolean maySkip(Failure lost, String how) {
-    if (context.settings().skipLost()) {
-      context.onSkip().accept(lost.message() + "; " + how);
-    }
-    return context.settings().skipLost();
+  private boolean passTrim(Measurement file) {
+    long first = Math.min(file.firstOffset(), bound.offset());
+    return position.offset() >= first
+        || skipTo(
+            first,
+            Kind.TRIMMED,
+            "the bytes of "
+                + path()
+                + " from offset "
+                + position.offset()
+                + " to "
+                + first
+                + " were trimmed before they were read");
+  }
+
+  private boolean skipTo(long offset, Kind kind, String problem) {
+    boolean skips = problems.skipsLoss(upTo(offset, problem), kind, offset);
+    position = skips ? at(offset) : position;
+    return skips;
+  }
+
+  private Skip upTo(long offset, String problem) {
+    long from = position.offset();
+    return new Skip(
+        path(),
+        Math.min(from, offset),
+        offset > from ? offset - from : Skip.UNKNOWN,
+        problem,
+        "continuing at offset " + offset);
+  }
+
+  private Position at(long offset) {
+    return position.at(offset, measurement().revisions());
   }
 
   private long limit() {
-    return Math.min(length, bound);
+    return Math.min(length(), bound.offset());
   }
 
-  /** Hands over the records in the buffer, or reads more bytes. The file must be readable. */
-  CompletableFuture<Boolean> read(PollResult result) {
-    while (index < buffer.length) {
-      Frame frame =
-          context
-              .settings()
-              .framing()
-              .next(
-                  buffer,
-                  index,
-                  position.offset() == 0,
-                  finished && bufferEnd() == length,
-                  context.settings().recordBytesMax());
-      if (frame instanceof Frame.Complete record) {
-        if (!deliver(record, result)) {
-          return completedFuture(true);
-        }
-      } else if (frame instanceof Frame.Blank blank) {
-        advanceTo(blank.end());
-      } else if (frame instanceof Frame.Malformed malformed) {
-        release();
-        return OperationFailed.future(malformed(malformed.problem()));
+  private void beginScan(Measurement file) {
+    if (position.offset() >= limit()) {
+      onExamined();
+      return;
+    }
+    Range planned = bound.planned();
+    boolean endsRecord =
+        (file.finished() && limit() == file.length())
+            || (planned != null && limit() == planned.to().offset());
+    scanner =
+        new RecordScanner(rules.settings(), file.ends(), limit(), endsRecord, passesMalformed());
+    state = State.READABLE;
+    checkInvariants();
+  }
+
+  /** Deleting a file is a way to get past a record that has stopped a reader. */
+  private boolean passesMalformed() {
+    return rules.settings().skipMalformed() || place() == Place.DELETED;
+  }
+
+  private boolean isOutside() {
+    return hasDeparted() || place() == Place.LEAVING;
+  }
+
+  /**
+   * Hands over records until the turn is over or the state changes.
+   *
+   * @return the read that must happen before the turn can go on, or null if it has ended
+   */
+  InputEffect.@Nullable Read read(PollResult result, int readBytes) {
+    invariant(state == State.READABLE, "%s is read while it is %s", path(), state);
+    while (scanner != null && (!result.isTurnOver() || position.offset() == limit())) {
+      RecordScanner.Step step =
+          scanner.next(position.offset(), result.uncountedBytesMax(), readBytes);
+      if (step instanceof RecordScanner.Found record) {
+        Position next = at(record.end());
+        position = result.offer(path(), position, next, record.value()) ? next : position;
+      } else if (step instanceof RecordScanner.Blank blank) {
+        position = at(blank.end());
+      } else if (step instanceof RecordScanner.Malformed bad) {
+        onMalformed(
+            passesMalformed(),
+            bad.end(),
+            recordThat(bad.problem()),
+            SKIP_MALFORMED + ", or delete the file");
+      } else if (step instanceof RecordScanner.Foreign foreign) {
+        // The bytes that are appended later could not be recognized, so they would be delivered.
+        onMalformed(
+            isOutside(),
+            limit(),
+            path() + " is " + foreign.kind() + ", so its records cannot be read",
+            InputPath.EXCLUDE + ", or delete it");
+      } else if (step instanceof RecordScanner.Need need) {
+        return new InputEffect.Read(position.key(), need.offset(), need.count(), length());
       } else {
-        break;
+        onExamined();
       }
     }
-    if (bufferEnd() >= limit()) {
-      return onExamined();
+    checkInvariants();
+    return null;
+  }
+
+  private String recordThat(String problem) {
+    return "the record at offset " + position.offset() + " of " + path() + " " + problem;
+  }
+
+  private void onMalformed(boolean skips, long end, String problem, String remedy) {
+    if (problems.skipsIf(
+        skips, upTo(end, problem), Kind.MALFORMED_RECORD, position.offset(), remedy)) {
+      invariant(end > position.offset(), "a skip in %s ends at %s", position, end);
+      position = at(end);
+    } else {
+      invalidate();
     }
-    return (result.isFull() ? completedFuture(true) : readMore(result))
-        .exceptionallyCompose(
-            thrown -> {
-              release();
-              return Steps.recover(
-                  CompletableFuture.failedFuture(thrown), OUTDATED, () -> remeasure(thrown));
-            });
-  }
-
-  /** Measures again after a read has failed. The failure stands if the file has not changed. */
-  private CompletableFuture<Boolean> remeasure(Throwable thrown) {
-    Position before = position;
-    Revisions earlier = revisions;
-    return measure()
-        .thenCompose(
-            measured -> {
-              if (isReadable() && position.equals(before) && revisions.equals(earlier)) {
-                release();
-                return CompletableFuture.failedFuture(thrown);
-              }
-              return completedFuture(true);
-            });
-  }
-
-  private boolean deliver(Frame.Complete record, PollResult result) {
-    if (!result.admit(record.end() - index)) {
-      return false;
-    }
-    long offset = position.offset();
-    advanceTo(record.end());
-    if (result.keepsRecords()) {
-      Slice value =
-          Slice.copyOf(buffer, record.valueStart(), record.valueEnd() - record.valueStart());
-      result.add(new Delivery(path, offset, value, position));
-    }
-    return true;
-  }
-
-  private void advanceTo(int newIndex) {
-    position = position.at(position.offset() + newIndex - index, revisions);
-    index = newIndex;
-  }
-
-  private long bufferEnd() {
-    return position.offset() + buffer.length - index;
-  }
-
-  private Failure malformed(String problem) {
-    return Failure.of(
-        Failure.Kind.MALFORMED_RECORD,
-        "the record at offset " + position.offset() + " of " + path + " " + problem,
-        position.offset());
-  }
-
-  /** Lines that need not be counted are passed over by finding the end of the last one. */
-  private CompletableFuture<Boolean> readMore(PollResult result) {
-    long span = Math.min(limit() - position.offset(), result.uncountedBytesMax());
-    if (context.settings().framing() != Framing.LINES || span <= LOOK_BACK_BYTES) {
-      return extendBuffer();
-    }
-    return lineEndBefore(position.offset() + span)
-        .thenCompose(
-            end -> {
-              if (end < 0 || !result.admit(end - position.offset())) {
-                return extendBuffer();
-              }
-              buffer = NO_BYTES;
-              index = 0;
-              position = position.at(end, revisions);
-              return completedFuture(true);
-            });
-  }
-
-  /** The buffer at most doubles, so it stays below twice the largest record plus one read. */
-  private CompletableFuture<Boolean> extendBuffer() {
-    byte[] rest = Arrays.copyOfRange(buffer, index, buffer.length);
-    int count = (int) Math.min(limit() - bufferEnd(), Math.max(READ_BYTES, rest.length));
-    return readAfter(rest, bufferEnd(), count)
-        .thenApply(
-            bytes -> {
-              buffer = bytes;
-              index = 0;
-              return true;
-            });
-  }
-
-  private CompletableFuture<byte[]> readAfter(byte[] head, long offset, int count) {
-    return Objects.requireNonNull(reader)
-        .read(offset, count, length)
-        .thenApply(slices -> joined(head, slices));
-  }
-
-  static byte[] joined(byte[] head, List<Slice> slices) {
-    byte[] bytes = Arrays.copyOf(head, head.length + slices.stream().mapToInt(Slice::length).sum());
-    int at = head.length;
-    for (Slice each : slices) {
-      each.copyTo(bytes, at);
-      at += each.length();
-    }
-    return bytes;
-  }
-
-  /** Returns the offset after the last line feed shortly before an offset, or -1. */
-  private CompletableFuture<Long> lineEndBefore(long end) {
-    long from = Math.max(position.offset(), end - LOOK_BACK_BYTES);
-    return readAfter(NO_BYTES, from, (int) (end - from))
-        .thenApply(
-            bytes -> {
-              int last = bytes.length - 1;
-              while (last >= 0 && bytes[last] != '\n') {
-                last--;
-              }
-              return last < 0 ? -1 : from + last + 1;
-            });
   }
 
   /** Notes that the measured bytes hold no further complete record. */
-  private CompletableFuture<Boolean> onExamined() {
-    boolean hasRead = isReadable();
-    release();
-    boolean departed = place == Place.LEFT || place == Place.DELETED;
-    if (departed && position.offset() < length && bound >= length) {
-      Failure torn =
-          malformed(
+  private void onExamined() {
+    boolean toEnd = bound.offset() >= length();
+    if (hasDeparted() && toEnd && position.offset() < length()) {
+      ReadSettings settings = rules.settings();
+      onMalformed(
+          settings.skipMalformed()
+              || settings.skipLost()
+              || length() - position.offset() > settings.recordBytesMax(),
+          length(),
+          recordThat(
               "is incomplete, and the file was "
-                  + (place == Place.LEFT ? "moved away" : "deleted")
+                  + (place() == Place.LEFT ? "moved away" : "deleted")
                   + "; the file ends at offset "
-                  + length);
-      if (!skipTo(length, torn)) {
-        return OperationFailed.future(torn);
+                  + length()),
+          SKIP_MALFORMED);
+      if (position.offset() < length()) {
+        return;
       }
     }
-    examined = true;
-    position = position.withComplete((finished || departed) && position.offset() == length);
-    if (hasRead && bound >= length) {
-      position = position.since(measuredMillis);
+    position =
+        position.withComplete(
+            (measurement().finished() || hasDeparted()) && position.offset() == length());
+    if (state == State.READABLE && toEnd) {
+      position = position.since(requireNonNull(measured).millis());
     }
-    place = place == Place.LEFT && position.complete() ? Place.GONE : place;
-    return completedFuture(true);
+    enter(State.EXAMINED);
   }
 
-  /** Drops the measurement's reader and bytes. */
-  private void release() {
-    reader = null;
-    buffer = NO_BYTES;
-    index = 0;
+  void onBytes(long offset, List<Slice> bytes) {
+    outdatedReads = 0;
+    requireNonNull(scanner).onBytes(position.offset(), offset, bytes);
   }
 
-  /** Moves the position to the first readable offset of a listed file. */
-  void seekToStart(FileStatus status) {
-    position = position.at(status.firstOffset(), status.revisions());
+  void onReadFailed(Failure failure) {
+    if (!OUTDATED.contains(failure.kind())) {
+      onFailure(failure);
+      return;
+    }
+    invalidate();
+    if (++outdatedReads > OUTDATED_READS_MAX) {
+      problems.fail(failure);
+    }
   }
 
-  /** Moves the position past the last complete line, or else to the end of the file. */
-  CompletableFuture<Boolean> seekToEnd() {
-    return open()
-        .thenCompose(
-            opened -> {
-              position = position.at(Math.min(length, opened.firstOffset()), revisions);
-              if (finished
-                  || position.offset() == length
-                  || context.settings().framing() != Framing.LINES) {
-                return completedFuture(length);
-              }
-              reader = opened;
-              long fallback =
-                  length - position.offset() <= LOOK_BACK_BYTES ? position.offset() : length;
-              return lineEndBefore(length).thenApply(end -> end < 0 ? fallback : end);
-            })
-        .whenComplete((end, thrown) -> release())
-        .thenApply(
-            end -> {
-              position = position.at(end, revisions).since(measuredMillis);
-              examined = false;
-              return true;
-            });
+  /** See {@link RecordScanner#shrinkTo}. */
+  void shrinkTo(long bytesMax) {
+    requireNonNull(scanner).shrinkTo(bytesMax);
   }
 
-  /** Moves the position to an offset, which must be readable or the end of the file. */
-  CompletableFuture<Boolean> seekTo(long offset) {
-    return open()
-        .thenCompose(
-            opened -> {
-              if (offset < opened.firstOffset() || offset > length) {
-                return Steps.fail(
-                    Failure.Kind.INVALID_ARGUMENT,
-                    "an offset of "
-                        + path
-                        + " must be between "
-                        + opened.firstOffset()
-                        + " and "
-                        + length
-                        + "; got "
-                        + offset);
-              }
-              release();
-              examined = false;
-              // The age of earlier bytes is not known, so they count as old.
-              position =
-                  position
-                      .since(offset < position.offset() ? 0 : position.sinceMillis())
-                      .at(offset, revisions);
-              return completedFuture(true);
-            });
+  private void checkInvariants() {
+    invariant(
+        (state == State.READABLE) == (scanner != null),
+        "the scanner of %s does not match %s",
+        position,
+        state);
+    invariant(
+        (place() == Place.LISTED) == (location.entry() != null), "%s is inconsistent", location);
+    if (state == State.READABLE) {
+      invariant(location.vouched(), "%s is read, but may never have been in the input", position);
+      invariant(
+          position.offset() >= measurement().firstOffset()
+              && position.isWithin(limit(), measurement().revisions()),
+          "%s is not within %s and %s",
+          position,
+          measured,
+          bound);
+    }
   }
 }

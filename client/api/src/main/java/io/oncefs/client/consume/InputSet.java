@@ -1,37 +1,41 @@
 package io.oncefs.client.consume;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.oncefs.common.Checks.invariant;
+import static java.util.Objects.requireNonNull;
 
 import io.oncefs.client.consume.InputFile.Place;
+import io.oncefs.client.consume.InputFile.State;
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
 import io.oncefs.protocol.file.FileStatus;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of several files, and keeps their positions in memory. It either finds the
- * files by listing the input, or is assigned them. One call runs at a time, and a call that has
- * failed can be repeated.
+ * Keeps the positions in the files of an input, and decides which file is looked up or read next.
+ * It either finds the files in listings, or is assigned them. It does no I/O; {@link InputReader}
+ * drives it. Times are nanoseconds since it was created.
  *
- * <p>A file is in one of three states. It waits in {@link #readable} while it has measured bytes,
- * or in the {@link LookupSchedule} while it may grow unnoticed. Otherwise it rests until a listing
- * shows a change.
+ * <p>A file waits in {@link #readable} while it has measured bytes, or in the {@link #schedule}
+ * while it may change unnoticed, but never in both. Otherwise it rests until a listing shows a
+ * change.
  */
-public final class InputSet {
+final class InputSet {
+  /** How many files that were moved away keep their positions, in case they come back. */
+  static final int MOVED_AWAY_MAX = 10_000;
+
   private static final long MILLI = 1_000_000;
 
   /** The pause between two listings grows with their size, which bounds the load on the masters. */
@@ -45,463 +49,376 @@ public final class InputSet {
   /** No listing shows that an assigned file has come back, so it is checked more often. */
   private static final long ASSIGNED_TRASH_PAUSE_NANOS_PER_FILE = 1_000 * MILLI;
 
-  private final InputContext context;
-  private final InputPath input;
-  private final boolean assigned;
-  private final long originNanos;
+  /** The files that wait for their turns share this much memory. */
+  private static final int BUFFERED_BYTES_MAX = 32 << 20;
+
+  private static final int READ_BYTES_MIN = 32 << 10;
+  private static final int READ_BYTES_MAX = 2 * FileReadSession.PIECE_BYTES;
+
+  /** With how many earlier files of its name a new file is compared. */
+  private static final int PREDECESSORS_MAX = 4;
+
+  private final InputRules rules;
+  private final Problems problems;
+
+  /** Each file by the key of its position. None is {@code GONE}. */
   private final Map<Position.Key, InputFile> files = new LinkedHashMap<>();
-  private final Deque<InputFile> readable = new ArrayDeque<>();
+
+  /** Exactly the {@code READABLE} files, in the order of their turns. */
+  private final Set<InputFile> readable = new LinkedHashSet<>();
+
+  /** Has every file that {@linkplain InputFile#isDue is due}, except while it is looked up. */
   private final LookupSchedule schedule = new LookupSchedule();
 
-  /** The files whose positions have changed or were dropped since {@link #takeChanges}. */
-  private final Set<Position.Key> changed = new LinkedHashSet<>();
-
-  /** The files that were read to their ends, and wait in the trash. */
+  /** The retired files in the trash. */
   private final Set<InputFile> trashed = new HashSet<>();
 
+  /** The retired files that were moved away, oldest first. */
+  private final Set<InputFile> movedAway = new LinkedHashSet<>();
+
+  /** The keys in {@link #files} whose positions have changed since {@link #takeChanges}. */
+  private final Set<Position.Key> changed = new LinkedHashSet<>();
+
+  /** The former keys of the files whose copies were found since {@link #takeChanges}. */
+  private final List<Position.Key> replaced = new ArrayList<>();
+
+  /** The last positions of the files that were dropped since they were last taken. */
   private final List<Position> ended = new ArrayList<>();
+
+  /** Is {@link Long#MAX_VALUE} exactly if the files are assigned, or the set was stopped. */
   private long listingDueNanos;
+
+  /** The number of open tails in the last listing. */
   private int openTails;
-  private boolean stopped;
-  private boolean tracksChanges;
 
-  /** A failure that came after the first record of a poll, and that the next poll reports. */
-  private @Nullable Failure deferred;
-
-  private InputSet(InputContext context, String path, boolean assigned) {
-    this.context = context;
-    this.input = new InputPath(path);
-    this.assigned = assigned;
-    this.originNanos = context.clock().nanos();
-    this.listingDueNanos = assigned ? Long.MAX_VALUE : LookupSchedule.NOW;
+  /**
+   * Continues at some positions. Files that are listed and have none are read from offset 0.
+   *
+   * @param trusted whether the positions are known to be in files that were in the input
+   */
+  InputSet(InputRules rules, Collection<Position> positions, boolean trusted) {
+    this.rules = rules;
+    this.problems = new Problems(rules);
+    this.listingDueNanos = rules.assigned() ? Long.MAX_VALUE : LookupSchedule.NOW;
+    positions.forEach(
+        each -> files.put(each.key(), InputFile.resumed(rules, problems, each, trusted)));
   }
 
-  /** Returns a set that reads only the files that are {@linkplain #assign assigned} to it. */
-  public static InputSet assigned(InputContext context, String path) {
-    return new InputSet(context, path, true);
+  InputRules rules() {
+    return rules;
   }
 
-  /** Returns a set that continues at these positions, and reads all other files from offset 0. */
-  public static InputSet resume(InputContext context, String path, Collection<Position> positions) {
-    InputSet set = new InputSet(context, path, false);
-    positions.forEach(set::add);
-    return set;
-  }
-
-  /** Returns a set that starts in the existing files where the settings say. */
-  public static CompletableFuture<InputSet> start(InputContext context, String path) {
-    InputSet set = new InputSet(context, path, false);
-    return set.input
-        .list(context)
-        .thenCompose(
-            listing -> {
-              for (FileStatus each : listing.files()) {
-                set.add(set.startOf(each)).seekToStart(each);
-              }
-              List<InputFile> skipped =
-                  context.settings().fromEnd() ? List.copyOf(set.files.values()) : List.of();
-              return Steps.forEach(
-                  skipped,
-                  each ->
-                      Steps.recover(
-                          each.seekToEnd(), InputPath.ABSENT, () -> completedFuture(true)));
-            })
-        .thenApply(done -> set);
-  }
-
-  /** Lists the input. Each file has its position at offset 0. */
-  public static CompletableFuture<List<Position>> list(InputContext context, String path) {
-    InputSet set = new InputSet(context, path, false);
-    return set.input
-        .list(context)
-        .thenApply(listing -> listing.files().stream().map(set::startOf).toList());
-  }
-
-  private Position startOf(FileStatus file) {
-    return Position.startOf(context.cluster(), file, input.nameOf(file.path()));
-  }
-
-  private InputFile add(Position position) {
-    InputFile file = new InputFile(context, input, position, assigned);
-    files.put(position.key(), file);
-    return file;
+  Problems problems() {
+    return problems;
   }
 
   /**
    * Reads a file's records that end at or before an offset. Returns false if it is read already.
    */
-  public boolean assign(Position from, long endOffset) {
-    if (files.containsKey(from.key())) {
+  boolean assign(Position from, long endOffset, @Nullable Range planned) {
+    InputFile file = InputFile.resumed(rules, problems, from, true);
+    if (!rules.assigned() || files.putIfAbsent(from.key(), file) != null) {
       return false;
     }
-    InputFile file = add(from);
-    file.stopAt(endOffset);
-    schedule.set(file, LookupSchedule.NOW);
+    update(file, LookupSchedule.NOW, () -> file.stopAt(endOffset, planned));
     return true;
   }
 
-  public List<Position> positions() {
-    return files.values().stream().map(InputFile::position).toList();
+  /** Returns the positions that may be stored. */
+  List<Position> positions() {
+    return files.values().stream()
+        .filter(each -> each.state() != State.NEW)
+        .map(InputFile::position)
+        .toList();
   }
 
   List<InputFile> files() {
     return List.copyOf(files.values());
   }
 
-  /** Returns the known length of a file, or -1. */
-  public long lengthOf(Position position) {
-    InputFile file = files.get(position.key());
-    return file == null ? -1 : file.length();
-  }
-
-  /** Returns the last positions of the files that were dropped since the last call. */
-  public List<Position> takeEnded() {
-    List<Position> taken = List.copyOf(ended);
-    ended.clear();
-    return taken;
-  }
-
-  /** Starts to record what {@link #takeChanges} returns. */
-  InputSet trackingChanges() {
-    tracksChanges = true;
-    return this;
-  }
-
-  boolean hasChanges() {
-    return !changed.isEmpty();
-  }
-
-  /** Returns the changes since the last call. */
-  Cursor.Changes takeChanges() {
-    List<Position> moved = new ArrayList<>();
-    List<Position.Key> dropped = new ArrayList<>();
-    for (Position.Key each : changed) {
-      InputFile file = files.get(each);
-      if (file == null) {
-        dropped.add(each);
-      } else {
-        moved.add(file.position());
-      }
-    }
-    changed.clear();
-    return new Cursor.Changes(moved, dropped);
-  }
-
-  private long now() {
-    return context.clock().nanos() - originNanos;
-  }
-
-  /**
-   * Returns the next records, and waits for one if there is none.
-   *
-   * @param timeoutNanos 0 to look at every file instead of waiting, so that an empty result means
-   *     that all records from before the call were returned
-   */
-  public CompletableFuture<List<Delivery>> poll(long timeoutNanos) {
-    ReadSettings settings = context.settings();
-    PollResult result = new PollResult(settings.pollBytesMax(), settings.pollRecordsMax(), true);
-    return new Poll(result, timeoutNanos).run().thenApply(done -> result.deliveries());
-  }
-
-  /** Moves past the records of the files that are due, without waiting. Returns their size. */
-  public CompletableFuture<Long> skip(long bytesMax, long recordsMax) {
-    PollResult result = new PollResult(bytesMax, recordsMax, false);
-    return new Poll(result, 1).run().thenApply(done -> result.bytes());
-  }
-
-  /** Lists the input and measures every file that may have changed. No record is read. */
-  CompletableFuture<Boolean> refresh() {
-    schedule.expedite();
-    return listInput()
-        .thenCompose(listed -> measure(schedule.takeDue(LookupSchedule.NOW, Integer.MAX_VALUE)));
-  }
-
-  /** Limits all further reading to the files and bytes that exist now. */
-  public CompletableFuture<Boolean> stopAtEnd() {
-    // Files with measured bytes may have grown since.
-    readable.forEach(each -> schedule.set(each, LookupSchedule.NOW));
-    readable.clear();
-    return refresh()
-        .thenApply(
-            done -> {
-              for (InputFile each : files.values()) {
-                each.stopAt(each.length());
-                schedule.forget(each);
-              }
-              listingDueNanos = Long.MAX_VALUE;
-              stopped = true;
-              return true;
-            });
-  }
-
-  boolean isStopped() {
-    return stopped;
+  @Nullable InputFile file(Position.Key key) {
+    return files.get(key);
   }
 
   /** Returns the paths of the files that end within a record, as far as they were examined. */
   List<String> incomplete() {
     return files.values().stream()
-        .filter(
-            each ->
-                each.isExamined()
-                    && each.position().offset() < each.length()
-                    && each.length() <= each.bound())
+        .filter(InputFile::isIncomplete)
         .map(InputFile::path)
         .sorted()
         .toList();
   }
 
-  /** Moves the position of one file. */
-  CompletableFuture<Boolean> seek(String path, long offset) {
-    return listInput()
-        .thenCompose(
-            listed ->
-                Steps.forEach(
-                    files.values().stream()
-                        .filter(
-                            each ->
-                                each.place() != Place.LISTED
-                                    && each.position().key().cluster() == context.cluster())
-                        .toList(),
-                    InputFile::locate))
-        .thenCompose(
-            located ->
-                files.values().stream()
-                    .filter(each -> each.path().equals(path))
-                    .min(Comparator.comparing(InputFile::place))
-                    .map(each -> each.seekTo(offset))
-                    .orElseGet(
-                        () ->
-                            Steps.fail(
-                                Failure.Kind.NOT_FOUND,
-                                path
-                                    + " is not among the files that are read in "
-                                    + input.path())));
+  boolean hasEndedAssignment() {
+    return rules.assigned() && !ended.isEmpty();
   }
 
-  /** One call that collects records. */
-  private final class Poll {
-    private final PollResult result;
-    private final long beganNanos = now();
-    private final long deadlineNanos;
-    private boolean mustLookAtAll;
+  List<Position> takeEnded() {
+    List<Position> taken = List.copyOf(ended);
+    ended.clear();
+    return taken;
+  }
 
-    Poll(PollResult result, long timeoutNanos) {
-      this.result = result;
-      this.deadlineNanos = beganNanos + Math.min(timeoutNanos, Long.MAX_VALUE / 2);
-      this.mustLookAtAll = timeoutNanos == 0;
-    }
+  boolean hasChanges() {
+    return !changed.isEmpty() || !ended.isEmpty();
+  }
 
-    CompletableFuture<Boolean> run() {
-      Failure earlier = deferred;
-      deferred = null;
-      if (earlier != null) {
-        return OperationFailed.future(earlier);
-      }
-      return Steps.repeat(this::step)
-          .exceptionallyCompose(
-              thrown -> {
-                Failure failure = OperationFailed.failureOf(thrown);
-                if (result.isEmpty()) {
-                  return OperationFailed.future(failure);
-                }
-                deferred = failure.isTransient() ? null : failure;
-                return completedFuture(true);
-              });
-    }
+  /** Returns the changes since the last call. */
+  Cursor.Changes takeChanges() {
+    Cursor.Changes changes =
+        new Cursor.Changes(
+            changed.stream().map(each -> requireNonNull(files.get(each)).position()).toList(),
+            Stream.concat(replaced.stream(), takeEnded().stream().map(Position::key)).toList());
+    changed.clear();
+    replaced.clear();
+    return changes;
+  }
 
-    private CompletableFuture<Boolean> step() {
-      if (result.isFull()) {
-        return completedFuture(false);
-      } else if (!readable.isEmpty()) {
-        return update(List.of(readable.remove()), file -> file.read(result), true);
-      }
-      // Whatever falls due later is left to the next call, so that this one ends.
-      long horizon = result.isEmpty() ? Math.min(now(), deadlineNanos) : beganNanos;
-      if (listingDueNanos <= horizon) {
-        return listInput();
-      } else if (schedule.nextDueNanos() <= horizon) {
-        return measure(schedule.takeDue(horizon, Steps.PARALLEL_MAX));
-      } else if (!result.isEmpty() || (assigned && !ended.isEmpty())) {
-        return completedFuture(false);
-      } else if (mustLookAtAll) {
-        mustLookAtAll = false;
-        schedule.expedite();
-        listingDueNanos = assigned || stopped ? listingDueNanos : LookupSchedule.NOW;
-        return completedFuture(true);
-      } else if (horizon == deadlineNanos) {
-        return completedFuture(false);
-      }
-      long wake = Math.min(deadlineNanos, Math.min(listingDueNanos, schedule.nextDueNanos()));
-      return context.session().pause(Math.max(1, wake - now()));
+  /** Makes the listing and the lookup of every scheduled file due at once. */
+  void expedite() {
+    schedule.expedite();
+    expediteListing();
+  }
+
+  void expediteListing() {
+    listingDueNanos = rules.assigned() || isStopped() ? listingDueNanos : LookupSchedule.NOW;
+  }
+
+  /** Like {@link #expedite}, but also for the files that have measured bytes. */
+  void invalidate() {
+    List.copyOf(readable).forEach(each -> update(each, LookupSchedule.NOW, each::invalidate));
+    expedite();
+  }
+
+  /** Limits all further reading to the files and bytes that are known now. */
+  void stop() {
+    listingDueNanos = Long.MAX_VALUE;
+    for (InputFile each : files.values()) {
+      invariant(!each.isDue(), "the end of %s is not known", each.position());
+      each.stopAt(each.length(), null);
+      schedule.forget(each);
     }
   }
 
-  private CompletableFuture<Boolean> measure(List<InputFile> due) {
-    return update(due, InputFile::measure, false);
+  boolean isStopped() {
+    return !rules.assigned() && listingDueNanos == Long.MAX_VALUE;
   }
 
-  /**
-   * Runs an action on files that were taken from their queue, and then queues each again. That also
-   * happens after a failure.
-   *
-   * @param keepsTurn whether a file that is still readable is read next
-   */
-  private CompletableFuture<Boolean> update(
-      List<InputFile> some, Function<InputFile, CompletableFuture<?>> action, boolean keepsTurn) {
-    List<Position> positions = some.stream().map(InputFile::position).toList();
-    List<Long> lengths = some.stream().map(InputFile::length).toList();
-    return Steps.forEach(some, action)
-        .whenComplete(
-            (done, thrown) -> {
-              for (int i = 0; i < some.size(); i++) {
-                InputFile file = some.get(i);
-                noteChange(positions.get(i), file);
-                if (lengths.get(i) >= 0 && file.length() != lengths.get(i)) {
-                  schedule.onGrowth(file, now());
-                }
-                if (file.isReadable() && keepsTurn) {
-                  readable.addFirst(file);
-                } else if (file.isReadable()) {
-                  readable.addLast(file);
-                } else {
-                  rest(file, thrown != null);
-                }
-              }
-            });
+  long nextDueNanos() {
+    return Math.min(listingDueNanos, schedule.nextDueNanos());
   }
 
-  private void noteChange(Position before, InputFile file) {
-    if (!before.equals(file.position())) {
-      markChanged(before.key());
-      markChanged(file.position().key());
+  /** Returns the listing or the lookups that are due at a time, or null if none is. */
+  @Nullable InputEffect takeDue(long nanos) {
+    if (listingDueNanos <= nanos) {
+      return new InputEffect.ListFiles();
     }
+    List<InputFile> due = schedule.takeDue(nanos, Steps.PARALLEL_MAX);
+    return due.isEmpty()
+        ? null
+        : new InputEffect.LookUp(due.stream().map(InputFile::probe).toList());
   }
 
-  private void markChanged(Position.Key key) {
-    if (tracksChanges) {
-      changed.add(key);
+  int readableFiles() {
+    return readable.size();
+  }
+
+  /** Continues the turn of the first readable file; see {@link InputFile#read}. */
+  InputEffect.@Nullable Read read(PollResult result, long now) {
+    InputFile file = readable.iterator().next();
+    Position before = file.position();
+    int share = BUFFERED_BYTES_MAX / readable.size();
+    InputEffect.Read read =
+        file.read(result, Math.max(READ_BYTES_MIN, Math.min(READ_BYTES_MAX, share / 2)));
+    // A file whose next record did not fit begins the next poll, in which that record always fits.
+    boolean keepsTurn = read != null || (result.hasRefused() && before.equals(file.position()));
+    if (!keepsTurn && file.state() == State.READABLE) {
+      file.shrinkTo(share);
+      readable.remove(file);
     }
+    settle(file, before, now);
+    return read;
   }
 
-  /** Decides when a file without measured bytes is looked at again. */
-  private void rest(InputFile file, boolean failed) {
-    trashed.remove(file);
-    if (file.place() == Place.GONE || (assigned && file.hasEnded() && !failed)) {
-      files.remove(file.position().key());
-      schedule.forget(file);
-      if (tracksChanges) {
-        changed.add(file.position().key());
-      } else {
-        ended.add(file.position());
-      }
-    } else if (failed || !file.isExamined()) {
-      schedule.set(file, LookupSchedule.NOW);
-    } else if (stopped) {
-      schedule.forget(file);
-    } else if (file.position().complete() && file.place() == Place.DELETED) {
-      trashed.add(file);
-      long pause =
-          assigned ? trashed.size() * ASSIGNED_TRASH_PAUSE_NANOS_PER_FILE : TRASH_PAUSE_NANOS;
-      schedule.set(file, now() + Math.min(pause, TRASH_PAUSE_NANOS));
-    } else if (file.place() != Place.LISTED
-        || (!file.position().complete() && (file.hadOpenTail() || schedule.hasGrown(file)))) {
-      schedule.setAfterPause(file, now(), assigned ? files.size() - trashed.size() : openTails);
+  void onBytes(InputEffect.Read read, List<Slice> bytes) {
+    requireNonNull(files.get(read.file())).onBytes(read.offset(), bytes);
+  }
+
+  void onReadFailed(InputEffect.Read read, Failure failure, long now) {
+    InputFile file = requireNonNull(files.get(read.file()));
+    update(file, now, () -> file.onReadFailed(failure));
+  }
+
+  void onFound(Probe probe, Probe.Finding finding, long now) {
+    InputFile file = requireNonNull(files.get(probe.position().key()));
+    if (finding instanceof Probe.Measured found
+        && file.length() >= 0
+        && file.length() != found.measurement().length()) {
+      schedule.onGrowth(file, now);
     }
-  }
-
-  private CompletableFuture<Boolean> listInput() {
-    // An input that is one file is missing for a moment while it is rotated.
-    boolean mayBeMissing =
-        files.values().stream().limit(1).anyMatch(each -> each.position().name().isEmpty());
-    return Steps.recover(
-            input.list(context),
-            mayBeMissing ? InputPath.ABSENT : Set.of(),
-            () -> completedFuture(new InputPath.Listing(List.of(), 1)))
-        .thenCompose(this::reconcile);
+    update(file, now, () -> file.onFound(finding));
   }
 
   /** Gives each listed file its position, and schedules the files that have changed or left. */
-  private CompletableFuture<Boolean> reconcile(InputPath.Listing listing) {
-    Set<Position.Key> listed = new HashSet<>();
-    List<FileStatus> unknown = new ArrayList<>();
-    for (FileStatus each : listing.files()) {
-      listed.add(keyOf(each));
-      if (!files.containsKey(keyOf(each))) {
-        unknown.add(each);
-      }
-    }
+  void onListed(InputPath.Listing listing, long now) {
+    Set<Position.Key> listed =
+        listing.files().stream().map(rules::keyOf).collect(Collectors.toSet());
+    List<FileStatus> unknown =
+        listing.files().stream().filter(each -> !files.containsKey(rules.keyOf(each))).toList();
     List<InputFile> absent =
         files.values().stream().filter(each -> !listed.contains(each.position().key())).toList();
     FileMatcher matcher =
-        new FileMatcher(input, absent.stream().map(InputFile::position).toList(), unknown);
+        new FileMatcher(rules.input(), absent.stream().map(InputFile::position).toList(), unknown);
     Set<Position> matched = Set.copyOf(matcher.matched());
     List<InputFile> missing =
         absent.stream().filter(each -> !matched.contains(each.position())).toList();
-    for (InputFile each : missing) {
-      List<FileStatus> candidates = matcher.candidates(each.position());
-      if (each.position().key().cluster() != context.cluster()
-          && !candidates.isEmpty()
-          && !context.settings().skipLost()) {
-        return Steps.fail(
-            Failure.Kind.NOT_FOUND,
-            each.path()
-                + " was read on another cluster, and is missing here. If "
-                + candidates.get(0).path()
-                + " is its copy, give it that name again");
-      }
-    }
-
-    // Missing files come first, so that their loss is reported before any further record.
-    for (InputFile each : missing) {
-      if (each.place() == Place.LISTED || !schedule.contains(each)) {
-        each.onUnlisted();
-        scheduleNow(each);
-      }
+    if (!rules.settings().skipLost()
+        && missing.stream().anyMatch(each -> failIfRenamedCopy(each, matcher))) {
+      return;
     }
     openTails = (int) listing.files().stream().filter(FileStatus::openTail).count();
+    // Missing files come first, so that their loss is reported before any further record.
+    missing.stream()
+        .filter(each -> !each.isRetired())
+        .forEach(each -> update(each, now, each::onUnlisted));
+    add(unknown, matcher, missing);
     for (FileStatus each : listing.files()) {
-      onListed(each, matcher);
+      InputFile file = requireNonNull(files.get(rules.keyOf(each)));
+      if (!each.openTail()) {
+        schedule.forget(file);
+      }
+      update(file, now, () -> file.onListed(each));
     }
     listingDueNanos =
-        now()
+        now
             + listing.requests() * LISTING_PAUSE_NANOS_PER_REQUEST
             + listing.files().size() * LISTING_PAUSE_NANOS_PER_FILE;
-    return completedFuture(true);
   }
 
-  private Position.Key keyOf(FileStatus file) {
-    return new Position.Key(context.cluster(), file.file().value());
-  }
-
-  private void onListed(FileStatus status, FileMatcher matcher) {
-    InputFile file = files.get(keyOf(status));
-    if (file == null) {
-      Position copied = matcher.positionOf(status);
-      file =
-          copied == null
-              ? add(startOf(status))
-              : Objects.requireNonNull(files.remove(copied.key()));
-      files.put(keyOf(status), file);
-      markChanged(keyOf(status));
+  private boolean failIfRenamedCopy(InputFile missing, FileMatcher matcher) {
+    if (missing.position().key().cluster() == rules.cluster()) {
+      return false;
     }
-    Position before = file.position();
-    boolean returned = file.place() != Place.LISTED;
-    boolean unchanged = file.onListed(status);
-    noteChange(before, file);
-    if (unchanged) {
-      schedule.forget(file);
-    } else if (returned
-        || !status.openTail()
-        || !schedule.contains(file)
-        || status.sealedLength() > file.length()) {
-      scheduleNow(file);
+    Optional<FileStatus> candidate = matcher.candidates(missing.position()).stream().findFirst();
+    candidate.ifPresent(
+        copy ->
+            problems.fail(
+                Failure.of(
+                    Failure.Kind.NOT_FOUND,
+                    missing.path()
+                        + " was read on another cluster, and is missing here. If "
+                        + copy.path()
+                        + " is its copy, give it that name again. Otherwise "
+                        + rules.lossRemedy())));
+    return candidate.isPresent();
+  }
+
+  private void add(List<FileStatus> unknown, FileMatcher matcher, List<InputFile> missing) {
+    if (unknown.isEmpty()) {
+      return;
+    }
+    Map<String, List<FileId>> byName =
+        missing.stream()
+            .map(InputFile::position)
+            .filter(each -> each.key().cluster() == rules.cluster())
+            .collect(
+                Collectors.groupingBy(
+                    Position::name, Collectors.mapping(Position::file, Collectors.toList())));
+    for (FileStatus each : unknown) {
+      Position copied = matcher.positionOf(each);
+      InputFile file;
+      if (copied == null) {
+        List<FileId> earlier = byName.getOrDefault(rules.input().nameOf(each.path()), List.of());
+        file =
+            InputFile.discovered(
+                rules,
+                problems,
+                each,
+                List.copyOf(
+                    earlier.subList(
+                        Math.max(0, earlier.size() - PREDECESSORS_MAX), earlier.size())));
+      } else {
+        forget(copied.key());
+        replaced.add(copied.key());
+        file = InputFile.resumed(rules, problems, copied, true);
+      }
+      files.put(rules.keyOf(each), file);
+      if (file.state() != State.NEW) {
+        changed.add(rules.keyOf(each));
+      }
     }
   }
 
-  private void scheduleNow(InputFile file) {
-    if (!file.isReadable() || schedule.contains(file)) {
+  private void update(InputFile file, long now, Runnable event) {
+    Position before = file.state() == State.NEW ? null : file.position();
+    event.run();
+    settle(file, before, now);
+  }
+
+  /**
+   * Notes what an event has done to a file, and decides where the file waits.
+   *
+   * @param before its position before the event; null if that was not to be stored
+   */
+  private void settle(InputFile file, @Nullable Position before, long now) {
+    if (file.state() == State.GONE || (rules.assigned() && file.hasEnded())) {
+      drop(file);
+      return;
+    } else if (file.state() != State.NEW && !file.position().equals(before)) {
+      changed.add(file.position().key());
+    }
+    keepIf(readable, file, file.state() == State.READABLE);
+    keepIf(trashed, file, file.isRetired() && file.place() == Place.DELETED);
+    keepIf(movedAway, file, file.isRetired() && file.place() == Place.LEFT);
+    if (file.isDue()) {
       schedule.set(file, LookupSchedule.NOW);
+    } else if (file.state() == State.EXAMINED && !isStopped() && !schedule.contains(file)) {
+      scheduleLater(file, now);
+    }
+    invariant(
+        !(readable.contains(file) && schedule.contains(file)), "%s waits twice", file.position());
+    if (movedAway.size() > MOVED_AWAY_MAX) {
+      drop(movedAway.iterator().next());
+    }
+  }
+
+  private static void keepIf(Set<InputFile> set, InputFile file, boolean belongs) {
+    if (belongs) {
+      set.add(file);
+    } else {
+      set.remove(file);
+    }
+  }
+
+  private void scheduleLater(InputFile file, long now) {
+    if (trashed.contains(file)) {
+      long pause =
+          rules.assigned()
+              ? trashed.size() * ASSIGNED_TRASH_PAUSE_NANOS_PER_FILE
+              : TRASH_PAUSE_NANOS;
+      schedule.set(file, now + Math.min(pause, TRASH_PAUSE_NANOS));
+    } else if (file.place() == Place.LISTED
+        ? !file.position().complete() && (file.hadOpenTail() || schedule.hasGrown(file))
+        : !file.isRetired()) {
+      schedule.setAfterPause(
+          file, now, rules.assigned() ? files.size() - trashed.size() : openTails);
+    }
+  }
+
+  private void drop(InputFile file) {
+    forget(file.position().key());
+    ended.add(file.position());
+  }
+
+  /** Removes a file, if there is one with this key, without reporting that. */
+  void forget(Position.Key key) {
+    InputFile file = files.remove(key);
+    if (file != null) {
+      changed.remove(key);
+      readable.remove(file);
+      trashed.remove(file);
+      movedAway.remove(file);
+      schedule.forget(file);
     }
   }
 }

@@ -3,8 +3,6 @@ package io.oncefs.client.consume;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
-import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.security.Permission;
 import java.util.List;
 import java.util.Map;
@@ -20,43 +18,33 @@ final class OwnerAccess {
 
   /** Fails unless the caller owns the cursor, or the cursor's owner can find all these files. */
   static CompletableFuture<Boolean> require(
-      InputContext context, String cursor, InputPath input, List<InputFile> files) {
-    if (!context.secure()) {
+      InputContext context, CursorSnapshot cursor, InputPath input, List<String> files) {
+    Permission permission = cursor.permission();
+    if (permission == null
+        || cursor.isOwnedBy(context.user())
+        || isAdministrator(permission.owner())) {
       return completedFuture(true);
     }
-    return context
-        .session()
-        .ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class)
-        .thenCompose(
-            caller ->
-                permissionOf(context, cursor)
-                    .thenCompose(
-                        permission -> {
-                          String owner = permission.owner();
-                          if (owner.equals(caller.principal())
-                              || owner.equals("admin")
-                              || owner.startsWith("admin@")) {
-                            return completedFuture(true);
-                          }
-                          return Steps.forEach(
-                              List.copyOf(neededBits(input, files).entrySet()),
-                              each ->
-                                  Steps.recover(
-                                      check(context, owner, each.getKey(), each.getValue()),
-                                      InputPath.ABSENT,
-                                      () -> completedFuture(true)));
-                        }));
+    return Steps.forEach(
+        List.copyOf(neededBits(input, files).entrySet()),
+        each ->
+            Steps.unless(
+                InputPath.ABSENT,
+                check(context, permission.owner(), each.getKey(), each.getValue())));
+  }
+
+  static boolean isAdministrator(String user) {
+    return user.equals("admin") || user.startsWith("admin@");
   }
 
   /** Returns the access that each directory above these files must give. */
-  private static Map<String, Integer> neededBits(InputPath input, List<InputFile> files) {
+  private static Map<String, Integer> neededBits(InputPath input, List<String> files) {
     Map<String, Integer> needed = new TreeMap<>();
-    for (InputFile each : files) {
-      String path = each.path();
+    for (String path : files) {
       for (int end = path.lastIndexOf('/'); end >= 0; end = path.lastIndexOf('/', end - 1)) {
         String directory = path.substring(0, Math.max(1, end));
         needed.put(
-            directory, Permission.TRAVERSE | (input.contains(directory) ? Permission.READ : 0));
+            directory, Permission.TRAVERSE | (input.encloses(directory) ? Permission.READ : 0));
       }
     }
     return needed;
@@ -64,7 +52,8 @@ final class OwnerAccess {
 
   private static CompletableFuture<Boolean> check(
       InputContext context, String owner, String directory, int bits) {
-    return permissionOf(context, directory)
+    return context
+        .permissionOf(directory)
         .thenCompose(
             permission ->
                 permission.allowsInAnyGroup(owner, bits)
@@ -80,12 +69,5 @@ final class OwnerAccess {
                             + "), which that user may be unable to list; let "
                             + owner
                             + " reset the consumer"));
-  }
-
-  private static CompletableFuture<Permission> permissionOf(InputContext context, String path) {
-    return context
-        .session()
-        .ask(new MasterRequest.GetPermission(path), MasterReply.Permissions.class)
-        .thenApply(MasterReply.Permissions::permission);
   }
 }

@@ -1,5 +1,6 @@
 package io.oncefs.client.consume;
 
+import io.oncefs.common.FileId;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.file.Revisions;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param key the file on the cluster where it was last seen
  * @param offset where the next record begins
  * @param sinceMillis a wall-clock time before the unread bytes were appended
- * @param complete whether the file is finished or deleted, and was read to its end
+ * @param complete whether the file is finished or has left the input, and nothing more is to be
+ *     read
  * @param name the file's last known path below the input; empty if the input is the file itself
  */
 public record Position(
@@ -82,6 +84,23 @@ public record Position(
    */
   boolean isWithin(long length, Revisions revisions) {
     return offset <= length && revisions.at(offset).number() == revision;
+  }
+
+  /** Returns the offset at which such a file first differs from what was read. */
+  long unchangedBytes(long length, Revisions revisions) {
+    return revisions.entries().stream()
+        .filter(each -> each.number() > revision)
+        .mapToLong(Revisions.Entry::start)
+        .reduce(Math.min(length, offset), Math::min);
+  }
+
+  /** Returns whether another position in this file follows the same bytes. */
+  boolean isAt(Position other) {
+    return offset == other.offset && revision == other.revision;
+  }
+
+  FileId file() {
+    return new FileId(key.file());
   }
 
   /** Returns one line without its line feed. ops/docs/reference/formats.md has the grammar. */

@@ -8,6 +8,7 @@ package io.oncefs.client.consume;
  *     larger
  * @param fromEnd whether a reader without a position skips the records that exist already
  * @param skipLost whether to continue after a position that is no longer valid, instead of failing
+ * @param skipMalformed whether to continue after bytes that are no record, instead of failing
  */
 public record ReadSettings(
     Framing framing,
@@ -15,10 +16,12 @@ public record ReadSettings(
     int pollBytesMax,
     int pollRecordsMax,
     boolean fromEnd,
-    boolean skipLost) {
+    boolean skipLost,
+    boolean skipMalformed,
+    FileFilter filter) {
 
   /** Returns the settings for looking at the files without reading their records. */
-  static ReadSettings forLookups(Framing framing, boolean fromEnd) {
-    return new ReadSettings(framing, 1, 1, 1, fromEnd, true);
+  static ReadSettings forLookups(Framing framing, FileFilter filter, boolean fromEnd) {
+    return new ReadSettings(framing, 1, 1, 1, fromEnd, true, false, filter);
   }
 }

@@ -4,11 +4,17 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Composes asynchronous steps. */
@@ -56,6 +62,50 @@ final class Steps {
           }
           return all.thenApply(done -> remaining.hasNext());
         });
+  }
+
+  /** Like {@link #forEach}, but returns the results in the order of the items. */
+  static <T, R> CompletableFuture<List<R>> map(
+      List<T> items, Function<T, CompletableFuture<R>> action) {
+    List<CompletableFuture<R>> results = new ArrayList<>();
+    return forEach(
+            items,
+            each -> {
+              CompletableFuture<R> result = action.apply(each);
+              results.add(result);
+              return result;
+            })
+        .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** Applies a step to its own result until that is the last one. */
+  static <T> CompletableFuture<T> iterate(
+      T first, Predicate<T> isLast, Function<T, CompletableFuture<T>> step) {
+    Deque<T> current = new ArrayDeque<>(List.of(first));
+    return repeat(
+            () ->
+                isLast.test(current.element())
+                    ? completedFuture(false)
+                    : step.apply(current.remove()).thenApply(current::add))
+        .thenApply(done -> current.element());
+  }
+
+  /** Passes the value or the expected failure of a future on as an event. */
+  static <T> CompletableFuture<?> then(
+      CompletableFuture<T> future, Consumer<T> onValue, Consumer<Failure> onFailure) {
+    return future
+        .<Runnable>handle(
+            (value, thrown) ->
+                thrown == null
+                    ? () -> onValue.accept(value)
+                    : () -> onFailure.accept(OperationFailed.failureOf(thrown)))
+        .thenAccept(Runnable::run);
+  }
+
+  /** Returns the value of a future, or nothing if it fails with one of these kinds. */
+  static <T> CompletableFuture<Optional<T>> unless(
+      Set<Failure.Kind> kinds, CompletableFuture<T> future) {
+    return recover(future.thenApply(Optional::of), kinds, () -> completedFuture(Optional.empty()));
   }
 
   /** Continues with another step if a future fails with one of these kinds. */

@@ -85,8 +85,13 @@ class CursorTest {
       model.put(moved.key(), moved);
       file.writeBytes(
           sequence == 1 || random.nextInt(20) == 0
-              ? Cursor.checkpoint(HEADER, List.copyOf(model.values()), sequence, 0)
-              : Cursor.changes(new Cursor.Changes(List.of(moved), List.of(dropped)), sequence, 0));
+              ? Cursor.checkpoint(
+                  HEADER, CursorNotes.NONE, List.copyOf(model.values()), sequence, 0)
+              : Cursor.changes(
+                  new Cursor.Changes(List.of(moved), List.of(dropped)),
+                  CursorNotes.NONE,
+                  sequence,
+                  0));
       Cursor cursor = Cursor.parse(file.toByteArray());
       assertEquals(Set.copyOf(model.values()), Set.copyOf(cursor.positions()));
       assertEquals(sequence, cursor.sequence());

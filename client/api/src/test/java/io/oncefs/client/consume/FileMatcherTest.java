@@ -21,7 +21,7 @@ class FileMatcherTest {
   }
 
   private static FileMatcher match(FileStatus... files) {
-    return new FileMatcher(new InputPath("/in"), List.of(READ), List.of(files));
+    return new FileMatcher(new InputPath("/in", FileFilter.ALL), List.of(READ), List.of(files));
   }
 
   @Test

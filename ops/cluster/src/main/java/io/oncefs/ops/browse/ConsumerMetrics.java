@@ -187,7 +187,7 @@ final class ConsumerMetrics {
                     user.groups(),
                     CallContext.Method.CERTIFICATE));
     try {
-      return ConsumerLag.context(session.client(), clock, loss -> {})
+      return ConsumerLag.context(session.client(), clock)
           .thenCompose(context -> ConsumerLag.of(context.limitedTo(MEASURED_BYTES_MAX), cursors))
           .whenCompleteAsync((lags, thrown) -> session.close(), loop);
     } catch (PageFailure unavailable) {

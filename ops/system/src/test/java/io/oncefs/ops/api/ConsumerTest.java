@@ -51,7 +51,16 @@ class ConsumerTest {
   private static final ConsumerOptions PREFIXED =
       ConsumerOptions.DEFAULT.format(RecordFormat.LENGTH_PREFIXED);
 
+  private static final String SKIP_IT =
+      "; to skip it, set the option skipMalformed (--skip-malformed), or delete the file";
+
   private final OnceFs fs = CLUSTER.fs();
+
+  private static String resetAdvice(String input) {
+    return "; to continue without these bytes, run `oncefs consumer reset c "
+        + input
+        + " --skip-lost`";
+  }
 
   private static List<String> poll(RecordConsumer consumer) throws IOException {
     return consumer.poll(Duration.ZERO).stream().map(InputRecord::text).toList();
@@ -189,7 +198,8 @@ class ConsumerTest {
     assertTrue(consumer.commit());
     for (int i = 0; i < 2; i++) {
       assertEquals(
-          "the record at offset 5 of /endless has no line feed within the limit of 8388608 bytes",
+          "the record at offset 5 of /endless has no line feed within the limit of 8388608 bytes"
+              + SKIP_IT,
           assertThrows(MalformedRecord.class, () -> poll(consumer)).getMessage());
     }
     CLUSTER.write("/endless", "\nnext\n");
@@ -202,7 +212,8 @@ class ConsumerTest {
     fs.append("/prefix/negative", new byte[] {-1, -1, -1, -1, 1});
     assertEquals(
         "the record at offset 0 of /prefix/negative has the length prefix 4294967295, but the limit"
-            + " is 8388608 bytes",
+            + " is 8388608 bytes"
+            + SKIP_IT,
         assertThrows(
                 MalformedRecord.class, () -> poll(fs.consumer("c", "/prefix/negative", PREFIXED)))
             .getMessage());
@@ -223,7 +234,9 @@ class ConsumerTest {
     CLUSTER.write("/trim/new", "2\n3\n");
     fs.trim("/trim/new", 2);
     String loss = "the bytes of /trim/new from offset 0 to 2 were trimmed before they were read";
-    assertEquals(loss, assertThrows(Trimmed.class, () -> poll(consumer)).getMessage());
+    assertEquals(
+        loss + resetAdvice("/trim"),
+        assertThrows(Trimmed.class, () -> poll(consumer)).getMessage());
     assertThrows(Trimmed.class, () -> poll(fs.consumer("c", "/trim")));
     assertEquals(loss, info("/trim").problem());
     assertEquals(
@@ -263,7 +276,8 @@ class ConsumerTest {
     fs.delete("/gone/b", false);
     fs.emptyTrash("/gone");
     assertEquals(
-        "/gone/b was removed, and may have had further records; the position in it is 2",
+        "/gone/b was removed, and may have had further records; the position in it is 2"
+            + resetAdvice("/gone"),
         assertThrows(NotFound.class, () -> poll(fs.consumer("c", "/gone"))).getMessage());
   }
 
@@ -365,10 +379,7 @@ class ConsumerTest {
     long before = fs.length(cursor("/older"));
     assertEquals(List.of("1"), drain(consumer));
     fs.truncate(cursor("/older"), before);
-    RecordConsumer again = fs.consumer("c", "/older");
-    assertEquals(List.of("1"), poll(again));
-    assertFalse(again.commit());
-    assertThrows(Truncated.class, () -> poll(again));
+    assertThrows(Truncated.class, () -> fs.consumer("c", "/older"));
   }
 
   @Test

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.InputRecord;
 import io.oncefs.client.MalformedRecord;
-import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.OutcomeUnknown;
@@ -13,8 +12,6 @@ import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.client.RecordConsumer;
 import io.oncefs.client.RecordFormat;
-import io.oncefs.client.Trimmed;
-import io.oncefs.client.Truncated;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -22,7 +19,6 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.FailureMapper;
 import io.oncefs.ops.cli.command.Output;
 import io.oncefs.ops.cli.command.RowPrinter;
-import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.StandardOutput;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
@@ -30,6 +26,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -50,7 +47,8 @@ import picocli.CommandLine.Spec;
             + " stores the position under a name after the records are written. So a pipe can only"
             + " get at-least-once delivery: after a kill, or with two processes, records are"
             + " printed again. Records that a failing reader leaves in the pipe count as delivered."
-            + " It exits with 5 if its position was trimmed or cut off.",
+            + " It exits with 5 if its position was trimmed or cut off, or if its cursor or a file"
+            + " was restored.",
     footer = "oncefs consume audit /logs --no-follow")
 public final class ConsumeCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofSeconds(10);
@@ -97,8 +95,34 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Option(
       names = "--skip-lost",
-      description = "Warn and continue if the position was trimmed or cut off, or a file is gone.")
+      description =
+          "Warn and continue if the position was trimmed or cut off, or a file is gone or"
+              + " restored.")
   private boolean skipLost;
+
+  @Option(
+      names = "--skip-malformed",
+      description = "Warn and continue after a record that is too large or can never be completed.")
+  private boolean skipMalformed;
+
+  @Option(
+      names = "--require-cursor",
+      description = "Fail if the name has no position, instead of starting as a new consumer.")
+  private boolean requireCursor;
+
+  @Option(
+      names = "--include",
+      paramLabel = "GLOB",
+      description =
+          "Read only the files that match. A glob with a slash matches the path below PATH, and any"
+              + " other the name. Repeatable.")
+  private List<String> include = new ArrayList<>();
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "GLOB",
+      description = "Leave out the files and directories that match. Repeatable.")
+  private List<String> exclude = new ArrayList<>();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the consumer.")
   private String name = "";
@@ -124,36 +148,42 @@ public final class ConsumeCommand implements Callable<Integer> {
             .maxPollBytes(POLL_BYTES)
             .maxPollRecords(POLL_RECORDS)
             .startAtEnd(now)
-            .skipLost(skipLost);
+            .skipLost(skipLost)
+            .skipMalformed(skipMalformed)
+            .requireCursor(requireCursor)
+            .include(include)
+            .exclude(exclude)
+            .onSkip(skipped -> tell("warning: " + skipped.message()));
     try (OnceFs fs = cluster.connect()) {
       RecordConsumer consumer = open(fs, options);
-      try {
-        if (noFollow) {
-          consumer.stopAtEnd();
-        }
-        follow(consumer, recordFormat);
-        for (String each : consumer.incompleteFiles()) {
-          command
-              .commandLine()
-              .getErr()
-              .println(
-                  "warning: the last record of "
-                      + Printable.of(each)
-                      + " is incomplete, and was not printed; if the file is complete, run `oncefs"
-                      + " finish` on it");
-        }
-        command.commandLine().getErr().flush();
-      } catch (Trimmed | Truncated | NotFound lost) {
-        throw suggesting(lost, "to continue after the loss: " + reset() + " --skip-lost");
-      } catch (MalformedRecord malformed) {
-        throw suggesting(
-            malformed,
-            "check --format and --max-record-size, or move past the record with the options --file"
-                + " and --offset of `oncefs consumer reset`. If the file has left the input,"
-                + " consume with --skip-lost");
+      if (consumer.isNew()) {
+        tell(
+            name
+                + " is a new consumer, and starts at the "
+                + (now ? "end" : "first record")
+                + " of "
+                + path);
       }
+      if (noFollow) {
+        consumer.stopAtEnd();
+      }
+      follow(consumer, recordFormat);
+      for (String each : consumer.incompleteFiles()) {
+        tell(
+            "warning: the last record of "
+                + each
+                + " is incomplete, and was not printed; if the file is complete, run `oncefs"
+                + " finish` on it");
+      }
+    } catch (MalformedRecord malformed) {
+      throw suggesting(malformed, "check --format and --max-record-size before you skip anything");
     }
     return 0;
+  }
+
+  private void tell(String line) {
+    command.commandLine().getErr().println(Printable.of(line));
+    command.commandLine().getErr().flush();
   }
 
   private RecordConsumer open(OnceFs fs, ConsumerOptions options)
@@ -169,10 +199,6 @@ public final class ConsumeCommand implements Callable<Integer> {
           "you must be able to read every directory of the input; if you cannot write the cursor,"
               + " choose a --cursor-dir");
     }
-  }
-
-  private String reset() {
-    return "oncefs consumer reset " + name + " " + ShellQuote.of(path) + cursors.asArguments();
   }
 
   private static CommandFailure suggesting(OnceFsException cause, String next) {

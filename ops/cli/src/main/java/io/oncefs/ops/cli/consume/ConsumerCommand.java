@@ -55,7 +55,10 @@ public final class ConsumerCommand {
             "retentionPercent",
             "committed",
             "cursor",
-            "problem");
+            "problem",
+            "skips",
+            "skippedBytes",
+            "lastSkip");
     try (OnceFs fs = cluster.connect()) {
       for (ConsumerInfo each : find(fs.consumers(), path, cursors)) {
         grid.row(
@@ -66,7 +69,10 @@ public final class ConsumerCommand {
             Math.round(100 * each.retentionUsed()),
             each.input().isEmpty() ? null : each.committed().toString(),
             each.cursor(),
-            each.problem().isEmpty() ? null : each.problem());
+            each.problem().isEmpty() ? null : each.problem(),
+            each.skips(),
+            each.skippedBytes(),
+            each.lastSkip().isEmpty() ? null : each.lastSkip());
       }
     }
     options.output().print(grid);
@@ -114,8 +120,17 @@ public final class ConsumerCommand {
       @Option(names = "--to-end", description = "Skip all records that exist now.") boolean toEnd,
       @Option(
               names = "--skip-lost",
-              description = "Move only past what was trimmed, cut off or removed, and report it.")
+              description =
+                  "Move only past what was trimmed, cut off, removed or restored, and report it.")
           boolean skipLost,
+      @Option(
+              names = "--adopt",
+              description =
+                  "Continue at the positions of a cursor that was copied, restored or moved, and"
+                      + " show them by path.")
+          boolean adopt,
+      @Option(names = "--dry-run", description = "With --adopt, only show the positions.")
+          boolean dryRun,
       @Option(
               names = "--offset",
               paramLabel = "OFFSET",
@@ -128,15 +143,26 @@ public final class ConsumerCommand {
               description = "The file for --offset. Default: PATH.")
           @Nullable String file)
       throws CommandFailure, OnceFsException {
-    if (Stream.of(toStart, toEnd, skipLost, offset != null).filter(each -> each).count() != 1) {
+    if (Stream.of(toStart, toEnd, skipLost, adopt, offset != null).filter(each -> each).count()
+        != 1) {
       throw new CommandFailure(
-          ExitCode.USAGE, "give one of --to-start, --to-end, --skip-lost and --offset");
+          ExitCode.USAGE, "give one of --to-start, --to-end, --skip-lost, --adopt and --offset");
+    } else if (dryRun && !adopt) {
+      throw new CommandFailure(ExitCode.USAGE, "--dry-run needs --adopt");
     } else if (file != null && offset == null) {
       throw new CommandFailure(ExitCode.USAGE, "--file needs --offset");
     }
     try (OnceFs fs = cluster.connect()) {
       Consumers consumers = fs.consumers();
       String cursor = consumers.cursorOf(name, path, cursors.options());
+      if (adopt) {
+        List<String> positions = consumers.adopt(cursor, path, dryRun);
+        positions.forEach(options::say);
+        options.confirm(
+            dryRun ? "nothing was changed" : "moved " + name,
+            Map.of("name", name, "cursor", cursor, "positions", positions));
+        return 0;
+      }
       List<String> losses = List.of();
       if (offset != null) {
         consumers.resetToOffset(cursor, path, file == null ? path : file, offset);

@@ -2,7 +2,6 @@ package io.oncefs.ops.cli.consume;
 
 import io.oncefs.client.ConsumerOptions;
 import io.oncefs.ops.cli.command.ClusterPath;
-import io.oncefs.ops.cli.command.ShellQuote;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -25,10 +24,5 @@ final class CursorOptions {
     return directory == null
         ? ConsumerOptions.DEFAULT
         : ConsumerOptions.DEFAULT.cursorDirectory(directory);
-  }
-
-  /** Returns the option as a suggested command must repeat it. */
-  String asArguments() {
-    return directory == null ? "" : " --cursor-dir " + ShellQuote.of(directory);
   }
 }

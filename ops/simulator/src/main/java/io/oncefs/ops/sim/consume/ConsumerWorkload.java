@@ -3,6 +3,7 @@ package io.oncefs.ops.sim.consume;
 import io.oncefs.client.consume.ConsumerSession;
 import io.oncefs.client.consume.CursorSettings;
 import io.oncefs.client.consume.Delivery;
+import io.oncefs.client.consume.FileFilter;
 import io.oncefs.client.consume.Framing;
 import io.oncefs.client.consume.ReadSettings;
 import io.oncefs.client.core.Failure;
@@ -104,7 +105,9 @@ public final class ConsumerWorkload extends SwitchableWorkload {
             1 + random.nextInt(30 * records.size()),
             1 + random.nextInt(20),
             false,
-            false);
+            false,
+            false,
+            FileFilter.ALL);
     Clock clock =
         new SimHost(cluster.scheduler, (what, cause) -> run.anomaly(what + ": " + cause)).clock();
     // Checkpoints are frequent, and in half of the runs so are trims of the cursor.

@@ -2,6 +2,7 @@ package io.oncefs.ops.sim.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.client.consume.ConsumerReset;
 import io.oncefs.client.consume.ConsumerSession;
 import io.oncefs.client.consume.CursorPaths;
 import io.oncefs.client.consume.CursorSettings;
@@ -54,7 +55,8 @@ record Pipeline(
 
   CompletableFuture<ConsumerSession> open(ClusterSession session) {
     return context(session)
-        .thenCompose(context -> ConsumerSession.open(context, input(), cursor(), cursorSettings));
+        .thenCompose(
+            context -> ConsumerSession.open(context, input(), cursor(), cursorSettings, true));
   }
 
   /** Does what an operator would after a lost position: renames a file back, or skips the loss. */
@@ -68,20 +70,17 @@ record Pipeline(
         .orElseGet(() -> skipLosses(session));
   }
 
-  private CompletableFuture<Boolean> skipLosses(ClusterSession session) {
+  private CompletableFuture<?> skipLosses(ClusterSession session) {
     return context(session)
         .thenCompose(
             context ->
-                ConsumerSession.reset(
-                    context,
-                    cursor(),
-                    input(),
-                    cursorSettings,
-                    new ConsumerSession.Reset.PastLosses()));
+                new ConsumerReset(
+                        context, cursor(), input(), cursorSettings, new ConsumerReset.PastLosses())
+                    .run());
   }
 
   private CompletableFuture<InputContext> context(ClusterSession session) {
-    return InputContext.open(session, clock, settings, losses::add);
+    return InputContext.open(session, clock, settings, skip -> losses.add(skip.message()));
   }
 
   /** Returns the outputs for some records. Empty lines pad them. */

@@ -1,0 +1,222 @@
+package io.oncefs.client.consume;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.consume.CursorCheck.Verdict;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.file.FileStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Moves an existing consumer by a commit, so that its running processes follow. */
+public final class ConsumerReset {
+  private static final int ATTEMPTS_MAX = 10;
+
+  /** The ways to move a consumer. */
+  public sealed interface Target {}
+
+  /** To the first readable record, or past the last one, of every file. */
+  public record ToEdge(boolean end) implements Target {}
+
+  /** To an offset of one file. */
+  public record ToOffset(String file, long offset) implements Target {}
+
+  /** Past whatever was trimmed, cut off, removed or restored, and no further. */
+  public record PastLosses() implements Target {}
+
+  /** To the positions of a cursor that was copied, moved or cut; see {@link Adoption}. */
+  public record Adopt(boolean dryRun) implements Target {}
+
+  /**
+   * The new state of the consumer.
+   *
+   * @param paths the files that the cursor will tell its owner about
+   * @param report the lines to show to the user
+   */
+  record Outcome(
+      List<Position> positions, List<String> paths, Skip.Totals skipped, List<String> report) {
+    static Outcome of(InputPath input, List<Position> positions, List<String> report) {
+      return new Outcome(
+          positions,
+          positions.stream().map(each -> input.resolve(each.name())).toList(),
+          Skip.Totals.NONE,
+          report);
+    }
+  }
+
+  private final InputContext shared;
+  private final String cursor;
+  private final String input;
+  private final CursorSettings settings;
+  private final Target target;
+  private int attempts;
+
+  /**
+   * @param shared its settings are not used
+   */
+  public ConsumerReset(
+      InputContext shared, String cursor, String input, CursorSettings settings, Target target) {
+    this.shared = shared;
+    this.cursor = cursor;
+    this.input = input;
+    this.settings = settings;
+    this.target = target;
+  }
+
+  /** Returns a line for each loss that was skipped, or for each position that was adopted. */
+  public CompletableFuture<List<String>> run() {
+    return attempt(cursor);
+  }
+
+  private CompletableFuture<List<String>> attempt(String path) {
+    return ++attempts > ATTEMPTS_MAX
+        ? Steps.fail(
+            Failure.Kind.UNAVAILABLE,
+            "the consumer keeps committing; stop its processes, and try again")
+        : CursorLoader.load(shared, path, input)
+            .thenCompose(loaded -> loaded.map(this::onLoaded).orElseGet(this::onMissing));
+  }
+
+  private CompletableFuture<List<String>> onMissing() {
+    CompletableFuture<Optional<String>> found =
+        target instanceof Adopt
+            ? StrayCursor.find(shared, input, cursor)
+            : completedFuture(Optional.empty());
+    return found.thenCompose(
+        stray ->
+            stray
+                .map(this::onStray)
+                .orElseGet(
+                    () -> Steps.fail(Failure.Kind.NOT_FOUND, "there is no cursor " + cursor)));
+  }
+
+  private CompletableFuture<List<String>> onStray(String stray) {
+    return isDryRun()
+        ? attempt(stray)
+        : shared
+            .change(
+                id -> new MasterRequest.MakeDirectory(id, CursorPaths.directoryOf(cursor), true))
+            .thenCompose(
+                made -> shared.change(id -> new MasterRequest.Rename(id, stray, cursor, false)))
+            .thenCompose(moved -> run());
+  }
+
+  private boolean isDryRun() {
+    return target instanceof Adopt adopt && adopt.dryRun();
+  }
+
+  private CompletableFuture<List<String>> onLoaded(CursorCheck.Checked checked) {
+    CursorSnapshot snapshot = checked.snapshot();
+    Failure refusal = checked.refusal(input);
+    boolean overrides =
+        target instanceof Adopt || (target instanceof ToEdge && snapshot.input().equals(input));
+    if (refusal != null && (!overrides || checked.verdict() == Verdict.UNSALVAGED)) {
+      return OperationFailed.future(refusal);
+    } else if (snapshot.cursor().sequence() == 0) {
+      return Steps.fail(Failure.Kind.NOT_FOUND, cursor + " holds no position yet");
+    }
+    return move(snapshot)
+        .thenCompose(
+            outcome -> isDryRun() ? completedFuture(outcome.report()) : store(snapshot, outcome));
+  }
+
+  private CompletableFuture<Outcome> move(CursorSnapshot snapshot) {
+    Cursor old = snapshot.cursor();
+    List<String> losses = new ArrayList<>();
+    InputContext context =
+        shared.with(
+            ReadSettings.forLookups(
+                old.header().framing(),
+                old.notes().filter(),
+                target instanceof ToEdge edge && edge.end()),
+            shared.onSkip().andThen(skip -> losses.add(skip.message())));
+    InputReader reader = InputReader.resume(context, input, old.positions());
+    InputSet inputs = reader.inputs();
+    if (target instanceof Adopt) {
+      return new Adoption(context, inputs.rules(), snapshot).run();
+    } else if (target instanceof ToOffset to) {
+      return reader
+          .list()
+          .thenCompose(listed -> context.find(to.file()))
+          .thenCompose(found -> seek(inputs, to, found));
+    } else if (target instanceof PastLosses) {
+      return reader
+          .refresh()
+          .thenApply(
+              done ->
+                  new Outcome(
+                      inputs.positions(),
+                      pathsOf(inputs),
+                      inputs.problems().takeTotals(),
+                      losses.stream().sorted().toList()));
+    }
+    return StartPositions.of(context, input)
+        .thenApply(positions -> Outcome.of(inputs.rules().input(), positions, List.of()));
+  }
+
+  private static List<String> pathsOf(InputSet inputs) {
+    return inputs.files().stream().map(InputFile::path).toList();
+  }
+
+  /** A file is named by its present path, or else by the last one that it had in the input. */
+  private CompletableFuture<Outcome> seek(
+      InputSet inputs, ToOffset to, Optional<FileStatus> atPath) {
+    Failure failure = inputs.problems().takeFailure();
+    Optional<Position> found =
+        atPath
+            .map(each -> inputs.file(inputs.rules().keyOf(each)))
+            .or(
+                () ->
+                    inputs.files().stream()
+                        .filter(each -> each.path().equals(to.file()))
+                        .reduce((earlier, later) -> later))
+            .map(InputFile::position)
+            .filter(each -> each.key().cluster() == shared.cluster());
+    if (failure != null) {
+      return OperationFailed.future(failure);
+    } else if (found.isEmpty()) {
+      return Steps.fail(
+          Failure.Kind.NOT_FOUND, to.file() + " is not among the files that are read in " + input);
+    }
+    return MeasuredFile.open(shared.session(), found.get().file())
+        .thenCompose(file -> seek(inputs, to, found.get(), file.measurement()));
+  }
+
+  private static CompletableFuture<Outcome> seek(
+      InputSet inputs, ToOffset to, Position old, Measurement file) {
+    if (to.offset() < file.firstOffset() || to.offset() > file.length()) {
+      return Steps.fail(
+          Failure.Kind.INVALID_ARGUMENT,
+          "an offset of "
+              + to.file()
+              + " must be between "
+              + file.firstOffset()
+              + " and "
+              + file.length()
+              + "; got "
+              + to.offset());
+    }
+    List<Position> positions = new ArrayList<>(inputs.positions());
+    positions.remove(old);
+    // The age of earlier bytes is not known, so they count as old.
+    positions.add(
+        old.since(to.offset() < old.offset() ? 0 : old.sinceMillis())
+            .at(to.offset(), file.revisions()));
+    return completedFuture(new Outcome(positions, pathsOf(inputs), Skip.Totals.NONE, List.of()));
+  }
+
+  private CompletableFuture<List<String>> store(CursorSnapshot snapshot, Outcome outcome) {
+    CursorNotes notes = snapshot.cursor().notes().plus(outcome.skipped());
+    return OwnerAccess.require(
+            shared, snapshot, new InputPath(input, FileFilter.ALL), outcome.paths())
+        .thenCompose(
+            allowed ->
+                new CursorFile(shared, settings)
+                    .rewrite(snapshot, input, notes, outcome.positions()))
+        .thenCompose(won -> won ? completedFuture(outcome.report()) : run());
+  }
+}

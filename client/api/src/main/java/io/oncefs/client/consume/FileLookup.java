@@ -1,0 +1,190 @@
+package io.oncefs.client.consume;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.RecordEnds;
+import io.oncefs.client.core.RestoreMark;
+import io.oncefs.client.session.SharedChunks;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.file.Revisions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Answers one {@link Probe}. */
+final class FileLookup {
+  private static final Set<Failure.Kind> UNREACHABLE =
+      Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.PERMISSION_DENIED);
+
+  /** A restore raises ids and revisions by more than this above all earlier ones. */
+  private static final long RESTORE_GAP_MIN = 1L << 31;
+
+  private final InputContext context;
+  private final Probe probe;
+  private final FileId id;
+  private final long millis;
+
+  private @Nullable FileStatus status;
+  private boolean deleted;
+  private @Nullable MeasuredFile file;
+
+  FileLookup(InputContext context, Probe probe) {
+    this.context = context;
+    this.probe = probe;
+    this.id = probe.position().file();
+    this.millis = context.clock().wallMillis();
+  }
+
+  /** Returns the file, once it was found to be {@link Probe.Measured}. */
+  MeasuredFile file() {
+    return requireNonNull(file);
+  }
+
+  /** Returns the finding. An expected failure is a finding too. */
+  CompletableFuture<Probe.Finding> run() {
+    if (probe.position().key().cluster() != context.cluster()) {
+      return completedFuture(
+          new Probe.Failed(Failure.of(Failure.Kind.NOT_FOUND, "the file is on another cluster")));
+    }
+    return (probe.scope() == Probe.Scope.MEASURE ? measure() : locate())
+        .exceptionally(this::onFailure);
+  }
+
+  private Probe.Finding onFailure(Throwable thrown) {
+    Failure failure = OperationFailed.failureOf(thrown);
+    return deleted && failure.kind() == Failure.Kind.PERMISSION_DENIED
+        ? new Probe.Hidden()
+        : new Probe.Failed(failure);
+  }
+
+  private CompletableFuture<Probe.Finding> locate() {
+    return Steps.unless(
+            InputPath.ABSENT,
+            context.session().ask(new MasterRequest.StatFile(id), MasterReply.Status.class))
+        .thenCompose(this::onLocated);
+  }
+
+  private CompletableFuture<Probe.Finding> onLocated(Optional<MasterReply.Status> reply) {
+    status = reply.map(MasterReply.Status::status).orElse(null);
+    deleted = status == null;
+    return status != null && probe.scope() == Probe.Scope.LOCATE
+        ? completedFuture(new Probe.Located(status))
+        : measure();
+  }
+
+  private CompletableFuture<Probe.Finding> measure() {
+    return MeasuredFile.open(context.session(), id)
+        .thenCompose(this::readAttributes)
+        .thenCompose(this::onAttributes);
+  }
+
+  /** The attributes are read after the length, so they have every end that precedes it. */
+  private CompletableFuture<List<Attribute>> readAttributes(MeasuredFile measured) {
+    file = measured;
+    long length = measured.measurement().length();
+    if (!probe.planned()
+        && length == probe.position().offset()
+        && probe.position().isWithin(length, measured.measurement().revisions())) {
+      return completedFuture(List.of());
+    }
+    // Masters of version 0.3.0 ignore the id, and answer for whatever is at the path.
+    MasterRequest get =
+        new MasterRequest.GetProperties(status == null ? probe.path() : status.path(), id);
+    return Steps.unless(InputPath.ABSENT, context.session().ask(get, MasterReply.Properties.class))
+        .thenApply(
+            reply ->
+                reply
+                    .filter(each -> each.status().file().equals(id))
+                    .map(each -> each.properties().attributes())
+                    .orElse(List.of()));
+  }
+
+  private CompletableFuture<Probe.Finding> onAttributes(List<Attribute> attributes) {
+    Measurement measurement =
+        file().measurement().with(RecordEnds.parse(valueOf(RecordEnds.ATTRIBUTE, attributes)));
+    return restoredLength(attributes, measurement)
+        .thenCombine(
+            isSalvaged(measurement),
+            (restored, salvaged) ->
+                new Probe.Measured(
+                    status,
+                    measurement,
+                    millis,
+                    Math.min(restored, measurement.length()),
+                    salvaged));
+  }
+
+  /**
+   * After a restore of the masters, the chunks that the salvage puts back begin a new revision.
+   * They differ from later appends by their ids, which are from before the restore.
+   */
+  private CompletableFuture<Boolean> isSalvaged(Measurement measurement) {
+    long offset = probe.position().offset();
+    Revisions revisions = measurement.revisions();
+    Revisions.Entry found = revisions.at(offset);
+    if (offset > measurement.length()
+        || found.number() - probe.position().revision() <= RESTORE_GAP_MIN
+        || revisions.at(found.start()).number() != probe.position().revision()
+        || revisions.origin() != 0) {
+      return completedFuture(false);
+    }
+    return context
+        .session()
+        .ask(new MasterRequest.ListChunks(id, offset - 1, 1, true), MasterReply.Chunks.class)
+        .thenApply(
+            page ->
+                page.chunks().stream()
+                    .anyMatch(
+                        each ->
+                            each.wasAppendedTo(id)
+                                && each.start() >= found.start()
+                                && found.number() - each.description().chunk().value()
+                                    > RESTORE_GAP_MIN));
+  }
+
+  /** A file is restored if it is marked so, or if it shares chunks with a file that it replaces. */
+  private CompletableFuture<Long> restoredLength(
+      List<Attribute> attributes, Measurement measurement) {
+    List<FileId> predecessors = probe.predecessors();
+    if (predecessors == null) {
+      return completedFuture(0L);
+    }
+    long marked =
+        RestoreMark.restoredLength(
+            valueOf(RestoreMark.ATTRIBUTE, attributes), probe.position().originalId());
+    if (marked > 0) {
+      return completedFuture(measurement.revisions().sharedWith(Revisions.NONE, marked));
+    }
+    return Steps.map(predecessors, each -> Steps.unless(UNREACHABLE, sharedLength(each)))
+        .thenApply(lengths -> lengths.stream().flatMap(Optional::stream).reduce(0L, Math::max));
+  }
+
+  private CompletableFuture<Long> sharedLength(FileId predecessor) {
+    return MeasuredFile.open(context.session(), predecessor)
+        .thenApply(
+            earlier ->
+                Math.max(earlier.measurement().firstOffset(), file().measurement().firstOffset()))
+        .thenCompose(
+            from ->
+                SharedChunks.end(context.session(), id, predecessor, from)
+                    .thenApply(end -> end > from ? end : 0));
+  }
+
+  private static Slice valueOf(String name, List<Attribute> attributes) {
+    return attributes.stream()
+        .filter(each -> each.name().equals(name))
+        .map(Attribute::value)
+        .findAny()
+        .orElse(Slice.EMPTY);
+  }
+}

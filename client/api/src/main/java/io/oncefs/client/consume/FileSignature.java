@@ -1,0 +1,41 @@
+package io.oncefs.client.consume;
+
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes files whose first bytes show that they have no records in either format. */
+final class FileSignature {
+  private static final int UTF_16_SAMPLE_BYTES = 8;
+
+  private FileSignature() {}
+
+  /** Returns what such a file is, to follow the word "is"; null for any other file. */
+  static @Nullable String of(byte[] head, Framing framing) {
+    if (startsWith(head, 0x1f, 0x8b, 0x08)) {
+      return "compressed with gzip";
+    } else if (startsWith(head, 0x28, 0xb5, 0x2f, 0xfd)) {
+      return "compressed with zstd";
+    } else if (startsWith(head, 0xfd, '7', 'z', 'X', 'Z', 0)) {
+      return "compressed with xz";
+    } else if (startsWith(head, 'P', 'K', 3, 4)) {
+      return "a zip archive";
+    }
+    boolean wide =
+        startsWith(head, 0xff, 0xfe)
+            || startsWith(head, 0xfe, 0xff)
+            || (framing == Framing.LINES && (isWideAscii(head, 0) || isWideAscii(head, 1)));
+    return wide ? "encoded in UTF-16" : null;
+  }
+
+  private static boolean startsWith(byte[] head, int... magic) {
+    return head.length >= magic.length
+        && IntStream.range(0, magic.length).allMatch(i -> head[i] == (byte) magic[i]);
+  }
+
+  /** ASCII text in UTF-16 has zeros at all even or all odd offsets. */
+  private static boolean isWideAscii(byte[] head, int parity) {
+    return head.length >= UTF_16_SAMPLE_BYTES
+        && IntStream.range(0, UTF_16_SAMPLE_BYTES)
+            .allMatch(i -> i % 2 == parity ? head[i] == 0 : head[i] >= '\t');
+  }
+}

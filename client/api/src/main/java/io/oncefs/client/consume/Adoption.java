@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -36,8 +37,12 @@ final class Adoption {
   private static final Set<Failure.Kind> UNREACHABLE =
       Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.PERMISSION_DENIED);
 
-  /** The new position in a file, and the old one that it continues, if any. */
-  private record Match(Position position, @Nullable Position old) {}
+  /**
+   * The new position in a file, and the old one that it continues, if any.
+   *
+   * @param whole whether the file is known to have all unread records of the old position's file
+   */
+  private record Match(Position position, @Nullable Position old, boolean whole) {}
 
   private final InputContext context;
   private final InputRules rules;
@@ -74,7 +79,7 @@ final class Adoption {
     Position start = rules.startOf(file);
     Position own = byKey.get(start.key());
     if (own != null) {
-      return completedFuture(new Match(own.foundAs(start.key(), start.name()), own));
+      return completedFuture(new Match(own.foundAs(start.key(), start.name()), own, true));
     }
     return context
         .session()
@@ -106,41 +111,55 @@ final class Adoption {
   private CompletableFuture<Match> firstThatFits(
       Position start, MeasuredFile copy, Iterator<Position> candidates) {
     if (!candidates.hasNext()) {
-      return completedFuture(new Match(start, null));
+      return completedFuture(new Match(start, null, true));
     }
     Position old = candidates.next();
     long offset = Math.min(old.offset(), copy.measurement().length());
-    return differs(old, copy, offset)
+    Position position = start.since(old.sinceMillis()).at(offset, copy.measurement().revisions());
+    CompletableFuture<Optional<Match>> unverified =
+        completedFuture(Optional.of(new Match(position, old, old.complete())));
+    CompletableFuture<Optional<Match>> compared =
+        old.key().cluster() != context.cluster()
+            ? unverified
+            : MeasuredFile.open(context.session(), old.file())
+                .thenCompose(original -> compare(old, original, position, copy));
+    return Steps.recover(compared, UNREACHABLE, () -> unverified)
         .thenCompose(
-            differs ->
-                differs
-                    ? firstThatFits(start, copy, candidates)
-                    : completedFuture(
-                        new Match(
-                            start
-                                .since(old.sinceMillis())
-                                .at(offset, copy.measurement().revisions()),
-                            old)));
+            match ->
+                match
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> firstThatFits(start, copy, candidates)));
   }
 
-  /** Returns whether the bytes before an offset are known not to be the ones that were read. */
-  private CompletableFuture<Boolean> differs(Position old, MeasuredFile copy, long offset) {
-    if (old.key().cluster() != context.cluster()) {
-      return completedFuture(false);
-    }
-    CompletableFuture<Boolean> compared =
-        MeasuredFile.open(context.session(), old.file())
-            .thenCompose(
-                original -> {
-                  Measurement kept = original.measurement();
-                  long to = Math.min(offset, old.unchangedBytes(kept.length(), kept.revisions()));
-                  long first = Math.max(kept.firstOffset(), copy.measurement().firstOffset());
-                  long from = Math.min(to, Math.max(first, to - SAMPLE_BYTES));
-                  return original
-                      .read(from, to)
-                      .thenCombine(copy.read(from, to), (one, other) -> !Arrays.equals(one, other));
-                });
-    return Steps.recover(compared, UNREACHABLE, () -> completedFuture(false));
+  /** Returns no match if the copy lacks the bytes that were read. */
+  private static CompletableFuture<Optional<Match>> compare(
+      Position old, MeasuredFile original, Position position, MeasuredFile copy) {
+    Measurement kept = original.measurement();
+    long unchanged = old.unchangedBytes(kept.length(), kept.revisions());
+    CompletableFuture<Boolean> hasUnread =
+        unchanged == kept.length() || copy.measurement().length() < kept.length()
+            ? completedFuture(unchanged == kept.length())
+            : agreeBefore(kept.length(), original, copy);
+    return agreeBefore(Math.min(position.offset(), unchanged), original, copy)
+        .thenCombine(
+            hasUnread,
+            (same, whole) -> {
+              // If the copy was made after the original was truncated, its later bytes have not
+              // been read.
+              Position next =
+                  whole && unchanged < Math.min(kept.length(), position.offset())
+                      ? position.at(unchanged, copy.measurement().revisions())
+                      : position;
+              return same ? Optional.of(new Match(next, old, whole)) : Optional.empty();
+            });
+  }
+
+  /** Compares the last bytes before an offset, as far as both files still have them. */
+  private static CompletableFuture<Boolean> agreeBefore(
+      long offset, MeasuredFile one, MeasuredFile other) {
+    long first = Math.max(one.measurement().firstOffset(), other.measurement().firstOffset());
+    long from = Math.min(offset, Math.max(first, offset - SAMPLE_BYTES));
+    return one.read(from, offset).thenCombine(other.read(from, offset), Arrays::equals);
   }
 
   /** Looks up the name of the file for which the cursor was written. */
@@ -163,7 +182,10 @@ final class Adoption {
           pathOf(each.position())
               + (each.old() == null
                   ? " has no position, and is read from its start"
-                  : " continues at offset " + each.position().offset()));
+                  : " continues at offset " + each.position().offset())
+              + (each.whole()
+                  ? ""
+                  : "; its original may have further records, which are not read"));
     }
     // The author of a copy is not known, so it must not lead to any file outside the input.
     for (Position each : unused) {

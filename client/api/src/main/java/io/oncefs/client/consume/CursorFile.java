@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -45,7 +46,47 @@ final class CursorFile {
 
   /** Commits, and returns nothing if the commit was refused because it is not the next one. */
   CompletableFuture<Optional<LastCommit>> commit(CursorCommit commit) {
-    if (commit.checkpoint() && commit.text().length() > Cursor.CHECKPOINT_BYTES_MAX) {
+    return explaining(append(commit), commit.file(), commit.outputs().keySet());
+  }
+
+  /** The masters' refusal of a transaction names no path. */
+  private <T> CompletableFuture<T> explaining(
+      CompletableFuture<T> write, FileStatus cursor, Set<String> outputs) {
+    return write.exceptionallyCompose(
+        thrown -> {
+          Failure failure = OperationFailed.failureOf(thrown);
+          if (failure.kind() != Failure.Kind.PERMISSION_DENIED || !context.secure()) {
+            return OperationFailed.future(failure);
+          }
+          String refusal =
+              "cannot commit to the cursor "
+                  + cursor.path()
+                  + outputs.stream()
+                      .findFirst()
+                      .map(first -> " and to outputs such as " + first)
+                      .orElse("")
+                  + ": "
+                  + failure.message();
+          return context
+              .permissionOf(cursor.path())
+              .thenCompose(
+                  permission ->
+                      Steps.fail(
+                          failure.kind(),
+                          permission.owner().equals(context.user())
+                              ? refusal
+                              : refusal
+                                  + "; the cursor belongs to "
+                                  + permission.owner()
+                                  + ", so run the consumer as its owner"));
+        });
+  }
+
+  private CompletableFuture<Optional<LastCommit>> append(CursorCommit commit) {
+    if (commit.follows().equals(LastCommit.OVERTAKEN)) {
+      // Its begin would fence the transaction of the process that is ahead.
+      return completedFuture(Optional.empty());
+    } else if (commit.checkpoint() && commit.text().length() > Cursor.CHECKPOINT_BYTES_MAX) {
       return OperationFailed.future(
           Failure.of(
               Failure.Kind.LIMIT_EXCEEDED,
@@ -126,7 +167,8 @@ final class CursorFile {
     } else if (old.last().equals(LastCommit.HIDDEN)) {
       return OperationFailed.future(old.notOwner());
     }
-    return checkpoint(old.file(), old.last(), header, notes, positions);
+    return explaining(
+        checkpoint(old.file(), old.last(), header, notes, positions), old.file(), Set.of());
   }
 
   private CompletableFuture<Boolean> checkpoint(
@@ -149,7 +191,7 @@ final class CursorFile {
                     header, notes.with(binding), positions, sequence, context.clock().wallMillis()))
         .thenCompose(
             text ->
-                commit(
+                append(
                     new CursorCommit(
                         file,
                         header.transactionName(file),

@@ -3,6 +3,7 @@ package io.oncefs.client.consume;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -41,7 +42,15 @@ final class CursorLoader {
    */
   static CompletableFuture<Optional<CursorCheck.Checked>> load(
       InputContext context, String path, String input) {
-    return Steps.unless(InputPath.ABSENT, new CursorLoader(context, path, input).run());
+    return Steps.unless(InputPath.ABSENT, new CursorLoader(context, path, input).run())
+        .exceptionallyCompose(
+            thrown -> {
+              Failure failure = OperationFailed.failureOf(thrown);
+              return failure.kind() == Failure.Kind.PERMISSION_DENIED
+                  ? Steps.fail(
+                      failure.kind(), "cannot read the cursor " + path + ": " + failure.message())
+                  : OperationFailed.future(failure);
+            });
   }
 
   private CompletableFuture<CursorCheck.Checked> run() {

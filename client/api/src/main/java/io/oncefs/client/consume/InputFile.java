@@ -315,7 +315,7 @@ final class InputFile {
     } else if (failure.kind() != Kind.PERMISSION_DENIED) {
       problems.fail(failure);
     } else if (place() == Place.LISTED || rules.assigned()) {
-      problems.fail(InputPath.unreadable(path(), failure));
+      problems.fail(InputPath.unreadable(path(), position.name(), failure));
     } else if (position.complete()
         || problems.skipsLoss(
             rest("has left the input, and this user may no longer read it"),
@@ -560,7 +560,7 @@ final class InputFile {
             isOutside(),
             limit(),
             path() + " is " + foreign.kind() + ", so its records cannot be read",
-            InputPath.EXCLUDE + ", or delete it");
+            InputPath.excludeOr(position.name(), "delete it"));
       } else if (step instanceof RecordScanner.Need need) {
         return new InputEffect.Read(position.key(), need.offset(), need.count(), length());
       } else {

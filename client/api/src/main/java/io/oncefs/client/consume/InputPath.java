@@ -8,7 +8,6 @@ import java.util.Set;
 
 /** The file or directory tree that is read. It says which files belong to it. */
 record InputPath(String path, FileFilter filter) {
-  static final String EXCLUDE = "leave it out with the option exclude (--exclude)";
 
   static final Set<Failure.Kind> ABSENT =
       Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.NOT_A_DIRECTORY);
@@ -49,9 +48,21 @@ record InputPath(String path, FileFilter filter) {
   }
 
   /** Adds the path and the remedy to a refusal to read a part of an input. */
-  static Failure unreadable(String part, Failure denied) {
+  static Failure unreadable(String part, String name, Failure denied) {
     return Failure.of(
         denied.kind(),
-        "cannot read " + part + ": " + denied.message() + "; make it readable, or " + EXCLUDE);
+        "cannot read "
+            + part
+            + ": "
+            + denied.message()
+            + "; "
+            + excludeOr(name, "make it readable"));
+  }
+
+  /** Returns a remedy, preceded by the exclusion of a name unless that is the input itself. */
+  static String excludeOr(String name, String other) {
+    return name.isEmpty()
+        ? other
+        : "leave '" + name + "' out with the option exclude (--exclude), or " + other;
   }
 }

@@ -105,7 +105,7 @@ final class InputWalk {
     }
     return OperationFailed.future(
         failure.kind() == Failure.Kind.PERMISSION_DENIED
-            ? InputPath.unreadable(directory, failure)
+            ? InputPath.unreadable(directory, input.nameOf(directory), failure)
             : failure);
   }
 

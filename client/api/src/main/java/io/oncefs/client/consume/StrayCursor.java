@@ -37,7 +37,7 @@ final class StrayCursor {
                             .equals(CursorPaths.defaultDirectory(input, false))
                     ? completedFuture(Optional.empty())
                     : Steps.recover(
-                        search(context, file, CursorPaths.nameOf(missing), "."),
+                        search(context, file, CursorPaths.nameOf(missing), ""),
                         UNUSABLE,
                         () -> completedFuture(Optional.empty())));
   }
@@ -64,7 +64,7 @@ final class StrayCursor {
         .thenApply(found -> found.stream().flatMap(Optional::stream).findFirst())
         .thenCompose(
             found ->
-                found.isEmpty() && last.startsWith(".")
+                found.isEmpty() && !last.isEmpty() && last.charAt(0) <= '.'
                     ? search(context, input, name, last)
                     : completedFuture(found));
   }

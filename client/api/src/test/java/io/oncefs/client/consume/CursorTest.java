@@ -2,7 +2,9 @@ package io.oncefs.client.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
@@ -55,6 +57,33 @@ class CursorTest {
   })
   void refusesAnythingElse(String part, String replacement) {
     assertNull(Cursor.parse(STORED.replace(part, replacement).getBytes(UTF_8)));
+  }
+
+  @Test
+  void notesAreKeptInLinesThatTheFirstVersionPassesOver() {
+    CursorNotes notes =
+        new CursorNotes(
+            new CursorNotes.Binding(new Position.Key(-1, 9), 8, 7),
+            new FileFilter(List.of(new Glob("a *")), List.of(new Glob("b"))),
+            new Skip.Totals(2, 30, "a loss"));
+    String text = new String(Cursor.checkpoint(HEADER, notes, List.of(), 1, 200), UTF_8);
+
+    assertEquals(
+        """
+        oncefs-cursor 1 lines
+        name @alice/consumer/audit/17
+        input ..
+        commit note file ffffffffffffffff 9 8 7
+        commit note include a *
+        commit note exclude b
+        commit note skipped 2 30 a loss
+        commit 1 200
+        """,
+        text);
+    assertEquals(
+        notes, Cursor.parse((text + "commit note later x\ncommit 2 0\n").getBytes(UTF_8)).notes());
+    assertTrue(Cursor.parse((text + "commit 3 0\n").getBytes(UTF_8)).hasGap());
+    assertFalse(Cursor.parse((STORED + "commit 4 0\n").getBytes(UTF_8)).hasGap());
   }
 
   @Test

@@ -67,6 +67,16 @@ class PureCoreTest {
           .dependOnClassesThat(OUTSIDE_WORLD)
           .allowEmptyShould(true);
 
+  /** These cores share a package with their drivers. */
+  @ArchTest
+  static final ArchRule theCoresOfReadersDoNotTouchTheOutsideWorld =
+      noClasses()
+          .that()
+          .haveNameMatching(
+              "io.oncefs.client.consume.(InputFile|InputSet|InputPoll|RecordScanner|Problems|ConsumerCore|CursorCheck|CursorTail)\\b.*")
+          .should()
+          .dependOnClassesThat(OUTSIDE_WORLD);
+
   @ArchTest
   static final ArchRule coresHaveNoLocks =
       noMethods()

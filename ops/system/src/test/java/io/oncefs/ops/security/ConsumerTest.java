@@ -87,6 +87,27 @@ class ConsumerTest {
   }
 
   @Test
+  void aNewOwnerContinuesAndTheFormerOwnersProcessCannotCommit() throws IOException {
+    EAST.give("/handed", "frank", mode("777"));
+    OnceFs frank = EAST.user("frank");
+    write(frank, "/handed/in/a", "1\n");
+    RecordConsumer former = frank.consumer("c", "/handed/in");
+    copy(former, "/handed/out");
+    write(frank, "/handed/in/a", "2\n");
+    former.append("/handed/out", former.poll(Duration.ZERO).get(0).value());
+    for (String each : List.of("out", "in/.consumers", "in/.consumers/c")) {
+      EAST.admin.chown("/handed/" + each, "grace", "");
+      EAST.admin.chmod("/handed/" + each, mode("777"));
+    }
+
+    copy(EAST.user("grace").consumer("c", "/handed/in"), "/handed/out");
+
+    assertFalse(former.commit());
+    assertThrows(PermissionDenied.class, () -> former.poll(Duration.ZERO));
+    assertEquals("1 2 ", read(frank, "/handed/out"));
+  }
+
+  @Test
   void aForgedCursorRevealsNothingAndAHugeOneIsNotLoaded() throws IOException {
     EAST.give("/mallory", "mallory", mode("755"));
     EAST.give("/payroll", "dave", mode("700"));

@@ -1,5 +1,7 @@
 package io.oncefs.ops.cli.consume;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,6 +51,90 @@ class ConsumeCommandTest {
   }
 
   @Test
+  void reportsEverySkipAndANewConsumer() throws IOException {
+    String consume = "consume a /skips --no-follow --json --max-record-size 5";
+    CLUSTER.write("/skips/a", "1\n");
+    exits(3, consume + " --require-cursor");
+    assertTrue(exits(0, consume).err().contains("a is a new consumer"));
+    CLUSTER.write("/skips/a", "2\ntoo long\n3\n");
+    CLUSTER.fs().trim("/skips/a", 4);
+
+    CommandResult result = exits(0, consume + " --require-cursor --skip-lost --skip-malformed");
+
+    assertEquals("3", result.json().get("value").asText());
+    assertEquals(
+        2, result.err().lines().filter(each -> each.matches("warning: .*/skips/a.*")).count());
+    JsonNode listed = exits(0, "consumer ls /skips -o json").json().get(0);
+    assertEquals("2 11", listed.get("skips") + " " + listed.get("skippedBytes"));
+    assertTrue(listed.get("lastSkip").asText().endsWith("continuing at offset 13"));
+  }
+
+  @Test
+  void refusesWhatIsNoInputUntilItIsExcluded() throws IOException {
+    String consume = "consume a /mixed --no-follow --json";
+    CLUSTER.write("/mixed/table/_spark_metadata/0", "v1\n");
+    CLUSTER.write("/mixed/table/day=1/part", "twice\n");
+    CLUSTER.fs().append("/mixed/marked.txt", "wide\r\n".getBytes(UTF_16));
+    CLUSTER.fs().append("/mixed/unmarked.txt", "wide\r\n".getBytes(UTF_16LE));
+    assertTrue(exits(2, consume).err().contains("/mixed/table is the output of Spark"));
+    exits(2, "consume a /mixed/table/day=1 --no-follow");
+    assertTrue(
+        exits(2, consume + " --exclude table").err().contains("/marked.txt is encoded in UTF-16"));
+    assertTrue(
+        exits(2, consume + " --exclude {table,m*}")
+            .err()
+            .contains("/unmarked.txt is encoded in UTF-16"));
+    CLUSTER.write("/mixed/a.log", "1\n");
+
+    assertEquals(
+        "1", exits(0, consume + " --include *.log --exclude table").json().get("value").asText());
+    assertEquals(0, exits(0, "consumer ls /mixed -o json").json().get(0).get("lagBytes").asLong());
+    assertEquals("", exits(0, consume + " --exclude *").out());
+    assertEquals(
+        "twice",
+        exits(0, consume + " --exclude *.txt --exclude _spark_metadata")
+            .json()
+            .get("value")
+            .asText());
+  }
+
+  @Test
+  void adoptsARestoredCursorAfterARotation() throws IOException {
+    String consume = "consume a /paid --no-follow --json";
+    CLUSTER.write("/paid/log", "1\n");
+    exits(0, consume);
+    CLUSTER.fs().rename("/paid/log", "/paid/log.1");
+    CLUSTER.write("/paid/log", "2\n");
+    exits(0, "snapshot create /paid /monday");
+    exits(0, "rm -r --yes /paid");
+    exits(0, "snapshot restore /monday");
+
+    assertTrue(exits(0, "consumer ls /paid").out().contains("restored from a snapshot"));
+    assertTrue(
+        exits(0, "consumer reset a /paid --adopt --dry-run")
+            .err()
+            .contains("/paid/log.1 continues at offset 2"));
+    assertTrue(exits(5, consume).err().contains("oncefs consumer reset a /paid --adopt"));
+    exits(0, "consumer reset a /paid --adopt");
+    assertEquals(
+        List.of("{\"path\":\"/paid/log\",\"offset\":0,\"encoding\":\"utf-8\",\"value\":\"2\"}"),
+        exits(0, consume).out().lines().toList());
+  }
+
+  @Test
+  void namesTheCursorThatStayedBehindARenamedFile() throws IOException {
+    CLUSTER.write("/one/old", "1\n");
+    exits(0, "consume a /one/old --no-follow --json");
+    CLUSTER.fs().rename("/one/old", "/one/new");
+    CLUSTER.write("/one/new", "2\n");
+
+    assertTrue(exits(5, "consume a /one/new --no-follow").err().contains("/one/.old.consumers/a"));
+    exits(0, "consumer reset a /one/new --adopt");
+    assertEquals(
+        "2", exits(0, "consume a /one/new --no-follow --json").json().get("value").asText());
+  }
+
+  @Test
   void refusesBadInput() throws IOException {
     CLUSTER.write("/text", "a long line\n");
     exits(3, "consume a /missing --no-follow");
@@ -61,6 +147,8 @@ class ConsumeCommandTest {
         exits(2, "consume b /text --no-follow --format length-prefixed").err().contains("prefix"));
     exits(3, "consumer reset nobody /text --to-end");
     exits(2, "consumer reset a /text");
+    exits(2, "consumer reset a /text --to-end --dry-run");
+    exits(2, "consume a /text --no-follow --include [a");
     exits(2, "consumer reset a /text --to-end --to-start");
     exits(2, "consumer reset a /text --offset -1");
   }

@@ -14,6 +14,7 @@ import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.coverage.Excuse;
+import io.oncefs.ops.sim.tier.TierCheck;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -172,6 +173,13 @@ final class FinalCheck {
           () -> !isQuiescent(pending),
           Simulation.WAIT_NANOS_MAX - REMEDY_AFTER_NANOS,
           "the cluster to become quiescent");
+      run.checks()
+          .completeUnless(
+              cluster.read(
+                  rows ->
+                      cluster.bucket.keys().stream()
+                          .anyMatch(key -> TierCheck.isKeptDamaged(rows, cluster.bucket, key))),
+              Excuse.DAMAGED_UPLOAD_KEPT);
     } catch (Simulation.StuckException stuck) {
       pending.forEach(run::anomaly);
       throw stuck;

@@ -9,7 +9,9 @@ import io.oncefs.runtime.sim.SimScheduler;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -43,6 +45,7 @@ public final class SimBucket implements BucketClient {
 
   private final SimScheduler scheduler;
   private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+  private final Map<String, byte[]> sent = new HashMap<>();
   private Set<BucketFault> faults = Set.of();
   private Set<String> refused = Set.of();
   private double probability;
@@ -75,6 +78,11 @@ public final class SimBucket implements BucketClient {
   /** Returns the bytes of an object, which must exist. */
   public byte[] object(String key) {
     return Objects.requireNonNull(objects.get(key), key).clone();
+  }
+
+  /** Whether a bad write has left an object that differs from what was sent. */
+  public boolean isDamaged(String key) {
+    return sent.containsKey(key) && !Arrays.equals(sent.get(key), objects.get(key));
   }
 
   /** Whether a call that has failed has yet to take effect. */
@@ -158,7 +166,11 @@ public final class SimBucket implements BucketClient {
       piece.copyTo(bytes, at);
       at += piece.length();
     }
-    switch (hits(BucketFault.BAD_WRITE) ? scheduler.random().nextInt(3) : -1) {
+    int damage = hits(BucketFault.BAD_WRITE) ? scheduler.random().nextInt(3) : -1;
+    if (damage >= 0) {
+      sent.put(tier.prefix() + key, bytes.clone());
+    }
+    switch (damage) {
       case 0 -> change(() -> objects.put(tier.prefix() + key, withFlippedBit(bytes)));
       case 1 ->
           change(() -> objects.put(tier.prefix() + key, Arrays.copyOf(bytes, bytes.length / 2)));

@@ -78,7 +78,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
   private final SplittableRandom random;
   private final Pipeline source;
-  private final CommitChain commits;
+  private final StaleCommitRace race = new StaleCommitRace();
 
   /** The name of the log that each label was made for. */
   private final Map<String, String> logsByLabel = new HashMap<>();
@@ -90,6 +90,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   private boolean beganAtOldLevel;
   private boolean drained;
   private boolean steady;
+  private boolean racing;
   private int labels;
   private int names;
 
@@ -114,14 +115,14 @@ public final class ConsumerWorkload extends SwitchableWorkload {
     long history = random.nextBoolean() ? random.nextInt(1_000) : 1 << 20;
     CursorSettings cursor = new CursorSettings(200, history, SimClient.WRITER_SETTINGS);
     this.source = new Pipeline("", records, settings, cursor, clock, new Losses());
-    this.commits = new CommitChain(cluster, source.outputPaths().get(0));
-    this.excuses = new RestoreExcuses(this, commits);
-    observe(commits::logged);
+
+    this.excuses = new RestoreExcuses(this);
+    observe(race::logged);
   }
 
   @Override
   public Runnable onBackup() {
-    return commits.backUp();
+    return racing ? race.backUp() : () -> {};
   }
 
   @Override
@@ -139,6 +140,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   /** Stores the consumer's start before any fault, so that no restore takes its cursor away. */
   public void startConsumer(SimClient client) {
     steady = random.nextBoolean();
+    racing = steady && random.nextInt(3) > 0;
     drain(source, client.session(), false);
   }
 
@@ -153,6 +155,10 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
   boolean isDisrupted() {
     return run.isDisrupted();
+  }
+
+  StaleCommitRace race() {
+    return race;
   }
 
   Pipeline source() {
@@ -227,10 +233,12 @@ public final class ConsumerWorkload extends SwitchableWorkload {
           log.filter(each -> each.trimmed || (promoted && each.truncations > 0)).isPresent();
       hit(CoverageProbe.CONSUMER_TRIMMED);
     } else if (failure.kind() == Failure.Kind.TRUNCATED) {
-      // A restore can shorten any input, and the cursor.
+      // A restore can shorten any input.
       justified =
           (promoted ? !name.isEmpty() : log.filter(each -> each.truncations > 0).isPresent())
-              || checks().excuseIf(cluster.rollback.hasHappened(), Excuse.FAILED_BY_RESTORE);
+              || checks()
+                  .excuseIf(
+                      cluster.rollback.hasHappened() && !name.isEmpty(), Excuse.FAILED_BY_RESTORE);
       hit(promoted ? CoverageProbe.CONSUMER_AHEAD_OF_COPY : CoverageProbe.CONSUMER_TRUNCATED);
     } else if (failure.kind() == Failure.Kind.NOT_FOUND) {
       justified =

@@ -50,7 +50,11 @@ final class Copier extends Actor {
     } else if (current == null) {
       open();
     } else {
-      poll(current);
+      switch (workload.race().turnOf(this)) {
+        case ORDINARY -> poll(current, false);
+        case COMMIT -> poll(current, true);
+        case WAIT -> next();
+      }
     }
   }
 
@@ -76,13 +80,15 @@ final class Copier extends Actor {
         this::onFailure);
   }
 
-  private void poll(ConsumerSession current) {
+  private void poll(ConsumerSession current, boolean mustCommit) {
     mayDie();
     then(
         current.poll(random.nextInt(4) == 0 ? 0 : 1 + random.nextLong(POLL_NANOS_MAX), false),
         records -> {
           polled.addAll(records);
-          if (polled.isEmpty() || random.nextInt(5) == 0) {
+          if (mustCommit) {
+            commit(current);
+          } else if (polled.isEmpty() || random.nextInt(5) == 0) {
             next();
           } else if (random.nextBoolean()) {
             commit(current);
@@ -103,6 +109,9 @@ final class Copier extends Actor {
         current.commit(outputs),
         won -> {
           committing = false;
+          if (won) {
+            workload.race().onWon(this);
+          }
           if (!won) {
             hit(CoverageProbe.CONSUMER_OVERTAKEN);
           } else if (large) {

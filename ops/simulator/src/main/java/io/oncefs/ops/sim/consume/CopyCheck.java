@@ -16,11 +16,8 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileStatus;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -78,22 +75,14 @@ final class CopyCheck {
 
   /** Checks what must hold even if the consumer has not caught up, and returns the outputs. */
   List<Copied> checkOutputs() {
-    Map<Long, Copied> lines = output(pipeline.outputPaths().get(0));
-    List<Copied> copied = List.copyOf(lines.values());
-    require(
-        copied.equals(List.copyOf(output(pipeline.outputPaths().get(1)).values())),
-        "the two outputs differ");
-    Map<String, Long> offsets = new HashMap<>();
-    lines.forEach(
-        (offset, each) -> {
-          require(!each.label().equals("?"), each + " is not a whole record");
-          Long earlier = offsets.put(each.label(), offset);
-          if (earlier == null) {
-            run.checks().complete(Check.CONSUMED_RECORD);
-          } else {
-            require(workload.excuses.excuseDoubled(each, earlier), each + " was copied twice");
-          }
-        });
+    List<Copied> copied = output(pipeline.outputPaths().get(0));
+    require(copied.equals(output(pipeline.outputPaths().get(1))), "the two outputs differ");
+    Set<String> labels = new HashSet<>();
+    for (Copied each : copied) {
+      require(!each.label().equals("?"), each + " is not a whole record");
+      require(labels.add(each.label()), each + " was copied twice");
+      run.checks().complete(Check.CONSUMED_RECORD);
+    }
     return copied;
   }
 
@@ -108,9 +97,7 @@ final class CopyCheck {
       require(
           name.isEmpty()
               ? !all.contains(expected)
-              : all.contains(expected)
-                  || workload.excuses.excuseTrimmed(name, expected.offset())
-                  || workload.excuses.excuseSkipped(expected.line()),
+              : all.contains(expected) || workload.excuses.excuseTrimmed(name, expected.offset()),
           expected
               + " of "
               + file.path()
@@ -131,9 +118,7 @@ final class CopyCheck {
     run.checks().completeUnless(isHiddenCopy && file.firstOffset() > 0, Excuse.INPUT_HIDDEN);
     for (long offset = 0; offset < file.firstOffset() && !isHiddenCopy; offset += size) {
       require(
-          offsets.contains(offset)
-              || pipeline.losses().wasTrimmed(name, offset)
-              || workload.excuses.excuseSkipped(file.originalId() + " " + offset + " "),
+          offsets.contains(offset) || pipeline.losses().wasTrimmed(name, offset),
           "the trimmed record at " + offset + " of " + file.path() + " was skipped silently");
     }
     for (Copied each : copied) {
@@ -145,8 +130,8 @@ final class CopyCheck {
     }
   }
 
-  /** Returns the lines of an output by their offsets. It does not exist before the first one. */
-  private Map<Long, Copied> output(String path) {
+  /** Returns the lines of an output. It does not exist before the first one. */
+  private List<Copied> output(String path) {
     CompletableFuture<MasterReply.Status> found =
         session.ask(new MasterRequest.Stat(path), MasterReply.Status.class);
     if (run.await(
@@ -155,17 +140,13 @@ final class CopyCheck {
                 thrown != null
                     && OperationFailed.failureOf(thrown).kind() == Failure.Kind.NOT_FOUND),
         path)) {
-      return Map.of();
+      return List.of();
     }
-    Map<Long, Copied> lines = new LinkedHashMap<>();
-    long offset = 0;
-    for (String line : new String(read(run.await(found, path).status()), UTF_8).lines().toList()) {
-      if (!line.isEmpty()) {
-        lines.put(offset, Copied.parse(line));
-      }
-      offset += line.length() + 1;
-    }
-    return lines;
+    return new String(read(run.await(found, path).status()), UTF_8)
+        .lines()
+        .filter(each -> !each.isEmpty())
+        .map(Copied::parse)
+        .toList();
   }
 
   private byte[] read(FileStatus file) {

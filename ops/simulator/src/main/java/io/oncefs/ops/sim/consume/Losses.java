@@ -1,5 +1,6 @@
 package io.oncefs.ops.sim.consume;
 
+import io.oncefs.client.consume.Skip;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,10 +12,6 @@ import java.util.regex.Pattern;
 /** What the consumer's operator was told when skipping lost positions, by the files' names. */
 final class Losses {
   private static final Pattern FILE = Pattern.compile("/(log\\d+|pieces)\\b");
-  private static final Pattern RANGE = Pattern.compile("from offset (\\d+) to (\\d+) were trimmed");
-
-  private static final Pattern REWIND =
-      Pattern.compile("read up to offset (\\d+), but only its first (\\d+) bytes");
   private static final Pattern RENAMED =
       Pattern.compile("(/\\S+) was read on another cluster, .* If (/\\S+) is its copy");
 
@@ -28,7 +25,7 @@ final class Losses {
   }
 
   private final List<Range> trims = new ArrayList<>();
-  private final List<Range> rewinds = new ArrayList<>();
+
   private final Set<String> cut = new HashSet<>();
   private final Set<String> removed = new HashSet<>();
 
@@ -49,25 +46,16 @@ final class Losses {
   Losses copy() {
     Losses copy = new Losses();
     copy.trims.addAll(trims);
-    copy.rewinds.addAll(rewinds);
+
     copy.cut.addAll(cut);
     copy.removed.addAll(removed);
     return copy;
   }
 
-  void add(String message) {
-
-    Matcher rewind = REWIND.matcher(message);
-    if (rewind.find()) {
-      rewinds.add(
-          new Range(
-              fileIn(message), Long.parseLong(rewind.group(2)), Long.parseLong(rewind.group(1))));
-    }
-    Matcher range = RANGE.matcher(message);
-    if (range.find()) {
-      trims.add(
-          new Range(
-              fileIn(message), Long.parseLong(range.group(1)), Long.parseLong(range.group(2))));
+  void add(Skip skip) {
+    String message = skip.problem();
+    if (message.contains("were trimmed")) {
+      trims.add(new Range(fileIn(message), skip.offset(), skip.offset() + skip.length()));
     } else {
       (message.contains("was truncated") ? cut : removed).add(fileIn(message));
     }
@@ -75,11 +63,6 @@ final class Losses {
 
   boolean wasTrimmed(String file, long offset) {
     return trims.stream().anyMatch(each -> each.contains(file, offset));
-  }
-
-  /** Returns whether the operator has moved the consumer back over an offset that it had read. */
-  boolean wasRewound(String file, long offset) {
-    return rewinds.stream().anyMatch(each -> each.contains(file, offset));
   }
 
   boolean wasCut(String file) {

@@ -80,7 +80,7 @@ record Pipeline(
   }
 
   private CompletableFuture<InputContext> context(ClusterSession session) {
-    return InputContext.open(session, clock, settings, skip -> losses.add(skip.message()));
+    return InputContext.open(session, clock, settings, losses::add);
   }
 
   /** Returns the outputs for some records. Empty lines pad them. */

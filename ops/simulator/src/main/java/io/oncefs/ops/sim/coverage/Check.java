@@ -8,6 +8,7 @@ public enum Check {
   VANISHED_REPLICA("a replica vanished, and was replaced"),
   REPAIR("the cluster finished all repairs without an operator"),
   GARBAGE_DROPPED("no replica remained to be dropped"),
+  OBJECTS_IN_USE("no object in the bucket was an orphan"),
   EDITED_APPEND("the outcome of an append to an edited file was compared with the model"),
   FEED_PAGE("a watcher continued from its cursor"),
   QUIET_USER("a request of the quiet user was not refused for overload"),

@@ -25,6 +25,11 @@ public enum Excuse {
       Check.GARBAGE_DROPPED,
       50,
       "replicas on a lost disk remain; those on all other disks must be dropped"),
+  DAMAGED_UPLOAD_KEPT(
+      Check.OBJECTS_IN_USE,
+      5,
+      "restored masters keep a damaged upload of the lost ones; its chunk must be fully"
+          + " replicated"),
   APPEND_IN_DOUBT(
       Check.EDITED_APPEND,
       25,
@@ -127,10 +132,7 @@ public enum Excuse {
       Check.CONSUMED_RECORD,
       10,
       "a restore took a trim back; the record must have been reported as trimmed"),
-  REWOUND_AFTER_RESTORE(
-      Check.CONSUMED_RECORD,
-      10,
-      "the operator's reset made the consumer read it again; the reset must have reported that"),
+
   REFUSED_BY_SWITCHOVER(
       Check.DISRUPTED_CALL, 25, "the site was read-only; no record may be lost or doubled"),
   FAILED_BY_RESTORE(

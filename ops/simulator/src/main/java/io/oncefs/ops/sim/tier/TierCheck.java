@@ -38,6 +38,21 @@ import java.util.stream.Collectors;
 public final class TierCheck {
   private TierCheck() {}
 
+  /**
+   * Returns whether an object is a damaged upload of the lost masters. The restored masters cannot
+   * adopt it, and keep it until its chunk is deleted or has a new image.
+   */
+  public static boolean isKeptDamaged(RowSource rows, SimBucket bucket, String key) {
+    if (!bucket.isDamaged(key)) {
+      return false;
+    }
+    ChunkRow chunk = new ChunkIndex(rows).row(idOf(key).chunk());
+    TierIndex tiers = new TierIndex(rows);
+    return chunk != null
+        && tiers.image(chunk.id()) == null
+        && tiers.isRestored(idOf(key).attempt());
+  }
+
   /** Returns one line for each piece of unfinished work. */
   public static List<String> pending(RowSource rows, SimCluster cluster) {
     SimBucket bucket = cluster.bucket;
@@ -87,6 +102,7 @@ public final class TierCheck {
       }
     }
     pending.addAll(sharedChunkservers(rows, true));
+    unused.removeIf(key -> isKeptDamaged(rows, bucket, key));
     unused.forEach(key -> pending.add("the object " + key + " is orphaned"));
     if (bucket.hasLateCalls()
         || !Scans.keys(rows.rows(TierTables.GARBAGE).scan(null, null), 1).isEmpty()) {

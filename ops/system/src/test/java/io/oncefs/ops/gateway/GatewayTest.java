@@ -54,6 +54,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CORSRule;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -1246,5 +1248,65 @@ class GatewayTest {
         .flatMap(each -> RecordEnds.parse(Slice.of(each)).ends().stream())
         .map(RecordEnds.End::offset)
         .toList();
+  }
+
+  @Test
+  void cursorsOfConsumersAreNotObjects() throws IOException {
+    String inbox = "inbox";
+    List<String> cursors =
+        List.of(".consumers/job", "in/.a.consumers/job", "only/below/.consumers/job");
+    List<String> objects = List.of("in/.consumers", "in/a", "my.consumers/a");
+    for (List<String> names : List.of(cursors, objects)) {
+      for (String each : names) {
+        CLUSTER.write("/inbox/" + each, "kept");
+      }
+    }
+
+    assertEquals(
+        objects,
+        s3.listObjectsV2(list -> list.bucket(inbox)).contents().stream()
+            .map(S3Object::key)
+            .toList());
+    assertEquals(
+        List.of("in/", "my.consumers/"),
+        s3.listObjectsV2(list -> list.bucket(inbox).delimiter("/")).commonPrefixes().stream()
+            .map(CommonPrefix::prefix)
+            .toList());
+    assertEquals(
+        0, s3.listObjectsV2(list -> list.bucket(inbox).prefix("only/").delimiter("/")).keyCount());
+    assertEquals(
+        409,
+        assertThrows(S3Exception.class, () -> s3.deleteBucket(it -> it.bucket(inbox)))
+            .statusCode());
+    for (String each : cursors) {
+      assertEquals(0, s3.listObjectsV2(list -> list.bucket(inbox).prefix(each)).keyCount());
+      for (Executable change :
+          List.<Executable>of(
+              () -> s3.deleteObject(it -> it.bucket(inbox).key(each)),
+              () -> s3.putObject(it -> it.bucket(inbox).key(each), RequestBody.empty()),
+              () -> s3.createMultipartUpload(it -> it.bucket(inbox).key(each)),
+              () ->
+                  s3.copyObject(
+                      it ->
+                          it.sourceBucket(inbox)
+                              .sourceKey("in/a")
+                              .destinationBucket(inbox)
+                              .destinationKey(each)))) {
+        assertEquals(403, assertThrows(S3Exception.class, change).statusCode());
+      }
+    }
+    List<ObjectIdentifier> all =
+        Stream.concat(cursors.stream(), objects.stream())
+            .map(each -> ObjectIdentifier.builder().key(each).build())
+            .toList();
+    assertEquals(
+        cursors.size(),
+        s3.deleteObjects(it -> it.bucket(inbox).delete(keys -> keys.objects(all))).errors().size());
+    for (String each : cursors) {
+      assertEquals("kept", CLUSTER.read("/inbox/" + each));
+    }
+
+    s3.deleteBucket(it -> it.bucket(inbox));
+    assertFalse(fs.exists("/inbox"));
   }
 }

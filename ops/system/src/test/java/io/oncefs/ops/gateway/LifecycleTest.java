@@ -544,4 +544,22 @@ class LifecycleTest {
     scan(one);
     assertEquals(Set.of("kept"), keys());
   }
+
+  @Test
+  void cursorsOfConsumersDoNotExpire() throws IOException {
+    createBucket("consumed", "ann");
+    put("in/a", 1, false);
+    Set<String> cursors = Set.of("in/.consumers/job", "in/.a.consumers/job");
+
+    for (String each : cursors) {
+      CLUSTER.give(path(each.replace("/job", "")), "ann", SecureCluster.mode("755"));
+      CLUSTER.admin.create(path(each));
+    }
+    setRules(ann, expireAllAfterADay());
+    now = now.plus(DAY.multipliedBy(3));
+
+    scan(one);
+
+    assertEquals(cursors, keys());
+  }
 }

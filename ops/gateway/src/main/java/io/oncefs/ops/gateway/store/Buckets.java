@@ -15,6 +15,7 @@ import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The buckets, which are the directories in the root. */
 public final class Buckets {
@@ -92,7 +93,7 @@ public final class Buckets {
     }
   }
 
-  /** Deletes an empty bucket. */
+  /** Deletes a bucket that has no key, with the cursors of its consumers. */
   void delete(ObjectPath bucket) throws IOException {
     try {
       FileInfo found = fs.stat(bucket.bucket());
@@ -100,7 +101,12 @@ public final class Buckets {
         throw missing();
       }
       try {
-        boolean unused = new Directories(caller).removeKeyless(bucket);
+        Directories directories = new Directories(caller);
+        // The cursors must stay if the bucket does.
+        if (new KeyWalk(caller, bucket.bucket(), "", "", true, new LongAdder()).next() == null) {
+          directories.removeCursors(bucket);
+        }
+        boolean unused = directories.removeKeyless(bucket);
       } catch (NotFound | PreconditionFailed | PermissionDenied | ReadOnly stays) {
         // The deletion of the bucket reports why it cannot be deleted.
       }

@@ -48,7 +48,9 @@ final class KeyWalk {
     this.cost = cost;
     String top = prefix.substring(0, prefix.lastIndexOf('/') + 1);
     boolean fromStart = DirectoryCursor.compare(after, top) < 0;
-    if ((!top.isEmpty() && !ObjectPath.isKey(top)) || !(fromStart || after.startsWith(top))) {
+    if ((!top.isEmpty() && !ObjectPath.isKey(top))
+        || ObjectPath.isAmongCursors(top)
+        || !(fromStart || after.startsWith(top))) {
       return;
     }
     DirectoryCursor cursor =
@@ -78,6 +80,12 @@ final class KeyWalk {
     }
   }
 
+  /** A recursive walk needs no look ahead, because it finds no key among cursors. */
+  private boolean isHidden(String directory) throws OnceFsException {
+    return ObjectPath.isAmongCursors(directory)
+        || (!recursive && directories.holdsOnlyCursors(new ObjectPath(bucket, directory), cost));
+  }
+
   /** Returns the next key; null at the end. */
   @Nullable Entry next() throws OnceFsException {
     if (first != null) {
@@ -94,6 +102,9 @@ final class KeyWalk {
       }
       String name = DirectoryCursor.keyOf(file);
       String key = level.key() + name;
+      if (file.directory() && isHidden(key)) {
+        continue;
+      }
       if (!file.directory() || !recursive) {
         return new Entry(key, file);
       } else if (level.after().startsWith(name)) {

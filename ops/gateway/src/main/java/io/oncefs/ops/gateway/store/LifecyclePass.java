@@ -88,8 +88,9 @@ public final class LifecyclePass {
   }
 
   private void visit(ObjectPath directory) throws IOException {
-    if (rules.stream()
-        .noneMatch(rule -> rule.expiresObjects() && rule.filter().reaches(directory.key()))) {
+    if (ObjectPath.isAmongCursors(directory.key())
+        || rules.stream()
+            .noneMatch(rule -> rule.expiresObjects() && rule.filter().reaches(directory.key()))) {
       return;
     }
     DirectoryCursor entries = new DirectoryCursor(fs, directory.path(), "", "", new LongAdder());

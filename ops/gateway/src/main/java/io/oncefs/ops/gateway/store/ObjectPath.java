@@ -19,6 +19,8 @@ public record ObjectPath(String bucket, String key) {
   private static final Pattern BUCKET =
       Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{1,253}[A-Za-z0-9_-]");
 
+  private static final Pattern CURSORS = Pattern.compile("(^|/)(\\.[^/]+)?\\.consumers/");
+
   /** Returns the bucket with a name. */
   public static ObjectPath ofBucket(String root, String name) throws S3Error {
     if (!isBucketName(name)) {
@@ -41,7 +43,18 @@ public record ObjectPath(String bucket, String key) {
           "A key must be a path: names of 1 to 255 bytes between single slashes, other than . and"
               + " .., and without control characters.");
     }
+    if (isAmongCursors(objectKey)) {
+      throw new S3Error(
+          Code.AccessDenied,
+          "Directories named .consumers or .FILE.consumers hold the cursors of consumers, which are"
+              + " not objects.");
+    }
     return new ObjectPath(bucket, objectKey);
+  }
+
+  /** Whether a key is that of a directory of consumers' cursors, or of something below one. */
+  static boolean isAmongCursors(String key) {
+    return CURSORS.matcher(key).find();
   }
 
   static boolean isKey(String key) {

@@ -20,10 +20,12 @@ import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordedResult;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.file.Revisions;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,6 +51,12 @@ public final class FakeCluster {
 
   /** The servers that have lost their replicas, without the masters knowing it. */
   final Set<String> emptyServers = new HashSet<>();
+
+  /** The first readable offset. */
+  long firstOffset;
+
+  /** Reported only for a trimmed file. */
+  Revisions revisions = Revisions.NONE;
 
   /** How many grants writers have returned. */
   public int grantsReturned;
@@ -201,7 +209,16 @@ public final class FakeCluster {
         }
       }
     }
-    return new MasterReply.Chunks(found, true);
+    if (firstOffset == 0) {
+      return new MasterReply.Chunks(found, true);
+    }
+    found.removeIf(each -> !each.isOpen() && each.end() <= firstOffset);
+    ChunkInfo last = tail().info();
+    return new MasterReply.Chunks(
+        found,
+        true,
+        new FileLayout(
+            firstOffset, last.end(), false, FileLayout.Truncations.NONE, last, revisions));
   }
 
   private MasterReply openTail(MasterRequest.OpenTail open) {

@@ -13,6 +13,7 @@ import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.file.Revisions;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReadTest {
   private final World world = new World(3);
@@ -503,6 +506,27 @@ class ReadTest {
     assertArrayEquals(end, join(world.await(file.read(length - 5, 5, length))));
     assertEquals(length + 7, world.await(file.length()));
     assertEquals("newer..", text(file.read(length, 7, length + 7)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void judgesATrimmedLastByteByItsRevisionAfterARestore(boolean lost) {
+    world.cluster.rollOver();
+    world.appendElsewhere("older");
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
+    long length = readLastByte(file);
+    world.cluster.tail().seal();
+    world.cluster.restore(lost ? 3 : 4);
+    world.cluster.revisions =
+        Revisions.NONE.then(new Revisions.Entry(1L << 32, world.cluster.content().length));
+    appendTwoChunksElsewhere();
+    world.cluster.firstOffset = length;
+
+    if (lost) {
+      world.awaitFailure(Failure.Kind.ROLLED_BACK, file.length());
+    } else {
+      assertEquals(length + 7, world.await(file.length()));
+    }
   }
 
   /** Appends two chunks from another client. A length lookup reveals only the last one. */

@@ -4,10 +4,13 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.ListChunks;
+import io.oncefs.protocol.file.Revisions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /**
  * Checks whether a restore of the masters has invalidated what one reader knows of a file. Restored
@@ -42,7 +45,7 @@ final class RestoreCheck {
 
   /**
    * Returns the length if the file still has that many of its earlier bytes, and otherwise fails.
-   * It has them if the last one is in a chunk from before the restore.
+   * It has them if the last one is from before the restore.
    */
   CompletableFuture<Long> check(long length) {
     long before = seen.get();
@@ -62,7 +65,8 @@ final class RestoreCheck {
                 .thenCompose(
                     answer -> {
                       if (answer.chunks().stream()
-                          .noneMatch(each -> holdsOldEnd(each, length, before))) {
+                              .noneMatch(each -> holdsOldEnd(each, length, before))
+                          && !hasTrimmedOldEnd(answer, length, before)) {
                         return OperationFailed.future(rolledBack(length));
                       }
                       seen.accumulateAndGet(newest, Math::max);
@@ -75,6 +79,27 @@ final class RestoreCheck {
     return !ChunkLocationCache.isRestoreBetween(newestThen, chunk.description().chunk().value())
         && start < length
         && (chunk.sealedAt() == null || length <= chunk.end());
+  }
+
+  /**
+   * A trimmed byte has no chunk. It is from before the restore if a later byte was appended before
+   * the restore, or if the first revision since the restore begins after it.
+   */
+  private boolean hasTrimmedOldEnd(MasterReply.Chunks answer, long length, long newestThen) {
+    FileLayout layout = answer.layout();
+    if (layout == null || length > layout.firstOffset()) {
+      return false;
+    }
+    // A revision that begins after a restore has its number from above the gap in the chunk ids.
+    LongPredicate isNew = number -> ChunkLocationCache.isRestoreBetween(newestThen, number);
+    Revisions revisions = layout.revisions();
+    return (isNew.test(revisions.latest()) && !isNew.test(revisions.at(length).number()))
+        || answer.chunks().stream()
+            .anyMatch(
+                each ->
+                    each.wasAppendedTo(chunks.file())
+                        && length <= each.start()
+                        && !isNew.test(each.description().chunk().value()));
   }
 
   /** Returns the failure for a reader that has seen this length. */

@@ -240,6 +240,8 @@ public final class OnceFs implements AutoCloseable {
    * @param sequence from 1 to {@link Appender#SEQUENCE_MAX}; sequences may have gaps
    * @throws InvalidArgument if the name or the sequence is invalid
    * @throws OutOfSequence if this sequence was aborted and a later one is committed
+   * @throws RolledBack if a restore or a failover has taken back an earlier transaction that this
+   *     client saw committed or prepared; continue after {@link Transactions#lastSequence}
    * @throws LimitExceeded if the cluster has 10,000 undecided transactions
    */
   public Transaction transaction(String name, long sequence) throws OnceFsException {

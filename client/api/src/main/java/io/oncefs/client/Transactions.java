@@ -1,6 +1,7 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.NamedTransactions;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -40,8 +41,10 @@ public final class Transactions {
   private final ClusterSession session;
   private final NamespaceClient namespace;
   private final AppenderFactory appenders;
+  private final NamedTransactions named;
 
   Transactions(ClusterSession session, NamespaceClient namespace, AppenderFactory appenders) {
+    this.named = session.namedTransactions();
     this.session = session;
     this.namespace = namespace;
     this.appenders = appenders;
@@ -69,7 +72,9 @@ public final class Transactions {
     long millis = millis(timeout);
     try {
       MasterReply.Transaction begun =
-          step(request -> new BeginTransaction(request, name, sequence, millis));
+          name.isEmpty()
+              ? step(request -> new BeginTransaction(request, name, sequence, millis))
+              : ExceptionMapper.await(named.begin(name, sequence, millis));
       return new Transaction(
           this, new StagedParts(this, begun.status().id(), namespace, appenders), begun);
     } catch (DeadlineExceeded inDoubt) {
@@ -130,14 +135,30 @@ public final class Transactions {
 
   /**
    * Returns the last committed sequence of a name, or 0 if there is none. A restarted producer
-   * continues after it.
+   * continues after it, and so does one that got {@link RolledBack}.
    */
   public long lastSequence(String name) throws OnceFsException {
-    try {
-      return ask(new MasterRequest.GetLastCommit(checked(name))).sequence();
-    } catch (NotFound none) {
-      return 0;
+    return ExceptionMapper.await(named.lastSequence(checked(name)));
+  }
+
+  /**
+   * States the committed sequence after which a producer continues, in place of what this client
+   * remembers of the name. A producer that stores its own position calls it after a restart.
+   * Nothing is sent, but the next transaction throws {@link RolledBack} if it would skip sequences
+   * up to this one that the name has lost.
+   *
+   * @param sequence from 0, for none, to {@link Appender#SEQUENCE_MAX}
+   * @throws InvalidArgument if the name or the sequence is invalid
+   */
+  public void resumeAfter(String name, long sequence) throws OnceFsException {
+    if (sequence < 0 || sequence > Limits.TRANSACTION_SEQUENCE_MAX) {
+      throw new InvalidArgument(
+          "the sequence to resume after must be between 0 and "
+              + Limits.TRANSACTION_SEQUENCE_MAX
+              + "; got "
+              + sequence);
     }
+    named.resumeAfter(checked(name), sequence);
   }
 
   private TransactionStatus ask(MasterRequest.Query query) throws OnceFsException {
@@ -146,7 +167,10 @@ public final class Transactions {
 
   MasterReply.Transaction step(Function<RequestId, MasterRequest.Change> step)
       throws OnceFsException {
-    return ExceptionMapper.await(session.change(step, MasterReply.Transaction.class));
+    MasterReply.Transaction reply =
+        ExceptionMapper.await(session.change(step, MasterReply.Transaction.class));
+    named.onReported(reply.status());
+    return reply;
   }
 
   MasterReply.Transaction tryAbort(long id) throws OnceFsException {

@@ -74,6 +74,7 @@ public final class ClusterSession implements AutoCloseable {
   private final LruCache<FileId, ChunkLocationCache> chunks;
   private final ReplicaHealth health;
   private final HedgedReads hedging;
+  private final NamedTransactions named;
   private final Set<AppendSession> appenders = new LinkedHashSet<>();
   private final List<CompletableFuture<Void>> closingWriters = new ArrayList<>();
   private final PendingOperations pending = new PendingOperations();
@@ -125,6 +126,11 @@ public final class ClusterSession implements AutoCloseable {
     this.chunks = new LruCache<>(FILES_MAX, file -> new ChunkLocationCache(context, file));
     this.health = new ReplicaHealth(host.clock());
     this.hedging = new HedgedReads(loop);
+    this.named = new NamedTransactions(this, host.clock());
+  }
+
+  public NamedTransactions namedTransactions() {
+    return named;
   }
 
   /** Sends a request to the masters. The future may complete on a network thread. */

@@ -98,4 +98,18 @@ class TransactionCommandsTest {
     Awaitility.await().until(() -> !page("/v1/cluster/health").contains("TRANSACTION_STUCK"));
     assertEquals("EXPIRED", json("txn show " + id).get("state").asText());
   }
+
+  @Test
+  void anAppendIsRefusedUnlessTheSequenceThatItFollowsIsCommitted() throws IOException {
+    String append = "txn append /follower " + local("x") + " --name follower --sequence ";
+
+    exits(0, append + "10 --after 0");
+    exits(5, append + "30 --after 20");
+    exits(2, append + "20 --after 20");
+    exits(0, append + "20 --after 10");
+    exits(0, append + "30 --after 20");
+    exits(0, append + "20 --after 10");
+
+    assertEquals("xxx", cluster.read("/follower"));
+  }
 }

@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.transaction;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.RolledBack;
 import io.oncefs.client.Transaction;
 import io.oncefs.client.Transactions;
 import io.oncefs.ops.cli.command.ClusterPath;
@@ -59,6 +60,14 @@ final class TransactionAppendCommand implements Callable<Integer> {
 
   @Option(names = "--sequence", paramLabel = "N", description = "The sequence number, from 1.")
   private @Nullable Long sequence;
+
+  @Option(
+      names = "--after",
+      paramLabel = "N",
+      description =
+          "The committed sequence that this one follows. Fails if a restore or a failover has taken"
+              + " it back.")
+  private @Nullable Long after;
 
   @Option(
       names = "--prepare",
@@ -121,11 +130,18 @@ final class TransactionAppendCommand implements Callable<Integer> {
     }
   }
 
-  private Transaction begin(OnceFs fs) throws OnceFsException {
+  private Transaction begin(OnceFs fs) throws OnceFsException, CommandFailure {
     Duration open = Objects.requireNonNullElse(timeout, Transactions.DEFAULT_TIMEOUT);
-    return name == null || sequence == null
-        ? fs.transactions().begin(open)
-        : fs.transactions().begin(name, sequence, open);
+    if (name != null && after != null) {
+      fs.transactions().resumeAfter(name, after);
+    }
+    try {
+      return name == null || sequence == null
+          ? fs.transactions().begin(open)
+          : fs.transactions().begin(name, sequence, open);
+    } catch (RolledBack lost) {
+      throw new CommandFailure(ExitCode.EXISTS, String.valueOf(lost.getMessage()));
+    }
   }
 
   /** Refuses a bad command line before any file is created. */
@@ -136,6 +152,10 @@ final class TransactionAppendCommand implements Callable<Integer> {
     }
     if ((name == null) != (sequence == null)) {
       throw new CommandFailure(ExitCode.USAGE, "give both --name and --sequence, or neither");
+    }
+    if (after != null && (sequence == null || after < 0 || after >= sequence)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--after must be at least 0, and needs --name and a higher --sequence");
     }
     int standardInputs = 0;
     for (int i = 1; i < operands.size(); i += 2) {

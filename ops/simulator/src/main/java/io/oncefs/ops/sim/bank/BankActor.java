@@ -7,6 +7,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionStatus;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -23,14 +24,24 @@ abstract class BankActor extends Actor {
   /** Sends a step of a transaction, and continues with its status. A failure ends the action. */
   final void step(
       Function<RequestId, MasterRequest.Change> step, Consumer<TransactionStatus> onStatus) {
+    await(session().change(step, MasterReply.Transaction.class), onStatus);
+  }
+
+  /** Like {@link #step}, for a step that was just sent. */
+  final void await(
+      CompletableFuture<MasterReply.Transaction> sent, Consumer<TransactionStatus> onStatus) {
     long began = now();
     then(
-        session().change(step, MasterReply.Transaction.class),
+        sent,
         reply -> {
-          bank.onReported(site(), reply.status(), began);
+          onReported(reply.status(), began);
           onStatus.accept(reply.status());
         },
         this::failed);
+  }
+
+  void onReported(TransactionStatus status, long beganNanos) {
+    bank.onReported(site(), status, beganNanos);
   }
 
   void failed(Failure failure) {

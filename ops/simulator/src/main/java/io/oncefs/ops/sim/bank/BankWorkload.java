@@ -257,8 +257,7 @@ public final class BankWorkload extends SwitchableWorkload {
     } else if (site.rollback.cameAfter(beganNanos) && ledger.hasLostCommitOf(transfer)) {
       checks().excuse(Excuse.COMMIT_ROLLED_BACK);
     } else if (ledger.skipped().contains(transfer)) {
-      excuseKnownDefect(
-          Excuse.KNOWN_DEFECT_PRODUCER_SKIPS,
+      run.anomaly(
           transfer
               + " is reported as a duplicate, but a restore took back its "
               + (ledger.hasLostCommitOf(transfer) ? "commit" : "attempt"));

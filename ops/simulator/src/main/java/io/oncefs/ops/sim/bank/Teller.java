@@ -2,6 +2,7 @@ package io.oncefs.ops.sim.bank;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.NamedTransactions;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.cluster.SimClient;
@@ -11,7 +12,6 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
-import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.NewPart;
@@ -39,6 +39,12 @@ final class Teller extends BankActor {
   /** The position in its input, which survives a restart. */
   private long sequence = 1;
 
+  /** The session of the process to which it has stated its position. */
+  private @Nullable ClusterSession resumedIn;
+
+  /** Its position at its last start. If that was only prepared, it rewinds without a loss. */
+  private long resumedAfter;
+
   Teller(BankWorkload bank, SimClient client, int number) {
     super(bank, client);
     this.number = number;
@@ -52,9 +58,8 @@ final class Teller extends BankActor {
         new Posting(
             number, Math.max(1, sequence - (random.nextInt(6) == 0 ? 1 + random.nextInt(2) : 0)));
     long timeoutMillis = anyTimeout();
-    step(
-        id ->
-            new BeginTransaction(id, Integer.toString(number), transfer.sequence(), timeoutMillis),
+    await(
+        named().begin(name(), transfer.sequence(), timeoutMillis),
         begun -> {
           if (begun.state() == State.OPEN) {
             unlessDropped(() -> chooseFiles(begun.id(), transfer));
@@ -68,9 +73,47 @@ final class Teller extends BankActor {
         });
   }
 
-  /** Skips a sequence that was aborted and then overtaken by a later one. */
+  private String name() {
+    return Integer.toString(number);
+  }
+
+  private NamedTransactions named() {
+    NamedTransactions named = session().namedTransactions();
+    if (resumedIn != session()) {
+      resumedIn = session();
+      resumedAfter = sequence - 1;
+      named.resumeAfter(name(), resumedAfter);
+    }
+    return named;
+  }
+
+  @Override
+  void onReported(TransactionStatus status, long beganNanos) {
+    super.onReported(status, beganNanos);
+    named().onReported(status);
+  }
+
+  private void rewind() {
+    then(
+        named().lastSequence(name()),
+        last -> {
+          sequence = last + 1;
+          next();
+        },
+        failure -> next());
+  }
+
+  /** Rewinds after a loss, and skips a sequence that was aborted and then overtaken. */
   @Override
   void failed(Failure failure) {
+    if (failure.kind() == Failure.Kind.ROLLED_BACK) {
+      bank.require(
+          site().rollback.hasHappened() || failure.detail() < resumedAfter,
+          "nothing was lost, but",
+          failure);
+      rewind();
+      return;
+    }
     if (failure.kind() == Failure.Kind.PRECONDITION_FAILED && failure.detail() > 0) {
       sequence = Math.max(sequence, failure.detail() + 1);
     }
@@ -127,7 +170,7 @@ final class Teller extends BankActor {
                 request -> new CommitSmallTransaction(request, id, parts),
                 MasterReply.Transaction.class),
         reply -> {
-          bank.onReported(site(), reply.status(), began);
+          onReported(reply.status(), began);
           if (reply.status().state() == State.COMMITTED
               && bank.hasAttemptsLeft()
               && random.nextInt(4) > 0) {

@@ -151,12 +151,7 @@ public enum Excuse {
       Check.CONSUMED_RECORD,
       25,
       "a consumer continued from a commit that a restore took back; a skipped record must be in"
-          + " a lost output, and a doubled one in a rival's commit since the restore"),
-  KNOWN_DEFECT_PRODUCER_SKIPS(
-      Check.REPORTED_COMMIT,
-      25,
-      "a name reports a sequence as committed that a restore took back; the lost masters must"
-          + " have known it, and a later one must be committed");
+          + " a lost output, and a doubled one in a rival's commit since the restore");
 
   private final Check check;
   private final int percentMax;

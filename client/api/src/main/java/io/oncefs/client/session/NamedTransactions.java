@@ -1,0 +1,222 @@
+package io.oncefs.client.session;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.NameHistory;
+import io.oncefs.client.core.NameHistory.Acknowledged;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.RecentlyUsed;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionChange.AbortTransaction;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.State;
+import io.oncefs.runtime.Clock;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins named transactions, and sends the requests that their {@link NameHistory} needs.
+ * Thread-safe.
+ *
+ * <p>The check follows the begin, which has fenced the name's other open transactions. A later
+ * restore that takes back an earlier commit takes back that begin too, so the result holds until
+ * the commit.
+ */
+public final class NamedTransactions {
+  private static final int NAMES_MAX = 10_000;
+
+  private final ClusterSession session;
+  private final Clock clock;
+
+  /** Guarded by this object's lock, which is never held while a request is sent. */
+  private final Map<String, NameHistory> histories = RecentlyUsed.map(NAMES_MAX);
+
+  /** The cluster that has issued {@link #identifiedId}. A switchover can change it. */
+  private volatile @Nullable ClusterId cluster;
+
+  private volatile long identifiedId;
+
+  NamedTransactions(ClusterSession session, Clock clock) {
+    this.session = session;
+    this.clock = clock;
+  }
+
+  private NameHistory history(String name) {
+    return histories.computeIfAbsent(name, unknown -> new NameHistory(0));
+  }
+
+  /**
+   * Replaces what is known of a name by the producer's statement that this sequence is committed.
+   */
+  public synchronized void resumeAfter(String name, long sequence) {
+    histories.put(name, new NameHistory(sequence));
+  }
+
+  /** Notes the answer to a step of any transaction. */
+  public synchronized void onReported(TransactionStatus status) {
+    if (status.name().isEmpty()) {
+      return;
+    }
+    if (status.state() == State.COMMITTED) {
+      history(status.name()).onCommitted(Acknowledged.of(status, cluster));
+    } else if (status.state() == State.PREPARED) {
+      history(status.name()).onPrepared(Acknowledged.of(status, cluster));
+    }
+  }
+
+  /** Returns the last committed sequence, or 0, for a producer that continues after it. */
+  public CompletableFuture<Long> lastSequence(String name) {
+    Acknowledged before;
+    synchronized (this) {
+      before = history(name).committed();
+    }
+    return lastCommit(name).thenApply(last -> onLastRead(name, before, last));
+  }
+
+  private synchronized long onLastRead(String name, Acknowledged before, Acknowledged last) {
+    history(name).onLastRead(before, last);
+    return last.sequence();
+  }
+
+  /** Begins a transaction. It fails with {@code ROLLED_BACK} if it would skip a lost one. */
+  public CompletableFuture<MasterReply.Transaction> begin(
+      String name, long sequence, long timeoutMillis) {
+    Failure refusal;
+    synchronized (this) {
+      refusal = history(name).refusal(name, sequence);
+    }
+    if (refusal != null) {
+      return OperationFailed.future(refusal);
+    }
+    return session
+        .change(
+            request -> new BeginTransaction(request, name, sequence, timeoutMillis),
+            MasterReply.Transaction.class)
+        .exceptionallyCompose(thrown -> onNotBegun(name, thrown))
+        .thenCompose(
+            begun ->
+                check(begun.status())
+                    .thenCompose(checked -> admit(begun))
+                    .exceptionallyCompose(thrown -> abort(begun.status(), thrown)));
+  }
+
+  /** The refusal of a sequence that was overtaken tells the producer the last one. */
+  private synchronized CompletableFuture<MasterReply.Transaction> onNotBegun(
+      String name, Throwable thrown) {
+    Failure failure = OperationFailed.failureOf(thrown);
+    if (failure.kind() == Failure.Kind.PRECONDITION_FAILED) {
+      history(name).onOvertaken(failure.detail());
+    }
+    return failedFuture(thrown);
+  }
+
+  private CompletableFuture<?> check(TransactionStatus begun) {
+    Acknowledged committed;
+    Acknowledged prepared;
+    boolean needed;
+    synchronized (this) {
+      NameHistory history = history(begun.name());
+      committed = history.committed();
+      prepared = history.prepared();
+      needed = history.needsCheck(begun);
+    }
+    if (needed) {
+      return identify(begun)
+          .thenCompose(asked -> findLoss(begun.name(), asked, committed, prepared));
+    }
+    return begun.id() == 0 || NameHistory.areClose(identifiedId, begun.id())
+        ? completedFuture(begun)
+        : identify(begun);
+  }
+
+  private CompletableFuture<ClusterId> identify(TransactionStatus begun) {
+    return session
+        .ask(new MasterRequest.Identify(), MasterReply.Identity.class)
+        .thenApply(
+            identity -> {
+              cluster = identity.cluster();
+              identifiedId = begun.id();
+              return identity.cluster();
+            });
+  }
+
+  private CompletableFuture<Void> findLoss(
+      String name, ClusterId asked, Acknowledged committed, Acknowledged prepared) {
+    CompletableFuture<Acknowledged> last = lastCommit(name);
+    CompletableFuture<Boolean> commitLost =
+        last.thenCompose(
+            found ->
+                found.sequence() <= committed.sequence()
+                        || NameHistory.areClose(found.id(), committed.id())
+                    ? completedFuture(committed.isContradictedBy(found))
+                    : isMissing(committed, asked, true));
+    return commitLost.thenAcceptBoth(
+        isMissing(prepared, asked, false),
+        (noCommit, noPrepared) -> {
+          if (noCommit || noPrepared) {
+            onLost(name, noCommit ? committed : prepared, last.join());
+          }
+        });
+  }
+
+  private synchronized void onLost(String name, Acknowledged lost, Acknowledged last) {
+    history(name).onLost(lost, last);
+  }
+
+  /** Returns whether a lookup by id proves that a transaction, or its commit, was taken back. */
+  private CompletableFuture<Boolean> isMissing(
+      Acknowledged known, ClusterId asked, boolean committed) {
+    if (!known.isKeptBy(asked, clock.wallMillis())) {
+      return completedFuture(false);
+    }
+    return session
+        .ask(new MasterRequest.GetTransaction(known.id()), MasterReply.Transaction.class)
+        .thenApply(found -> committed && found.status().state() != State.COMMITTED)
+        .exceptionallyCompose(thrown -> recover(thrown, Failure.Kind.NOT_FOUND, true))
+        .exceptionallyCompose(thrown -> recover(thrown, Failure.Kind.PERMISSION_DENIED, false));
+  }
+
+  private CompletableFuture<Acknowledged> lastCommit(String name) {
+    return session
+        .ask(new MasterRequest.GetLastCommit(name), MasterReply.Transaction.class)
+        .thenApply(last -> Acknowledged.of(last.status(), cluster))
+        .exceptionallyCompose(thrown -> recover(thrown, Failure.Kind.NOT_FOUND, Acknowledged.NONE));
+  }
+
+  private synchronized CompletableFuture<MasterReply.Transaction> admit(
+      MasterReply.Transaction begun) {
+    TransactionStatus status = begun.status();
+    NameHistory history = history(status.name());
+    Failure refusal = history.refusal(status.name(), status.sequence());
+    if (refusal != null) {
+      return OperationFailed.future(refusal);
+    }
+    history.onBegun(status);
+    onReported(status);
+    return completedFuture(begun);
+  }
+
+  /** Aborts a transaction that the caller does not get. If that fails, it expires or is fenced. */
+  private CompletableFuture<MasterReply.Transaction> abort(
+      TransactionStatus begun, Throwable cause) {
+    if (begun.state() != State.OPEN || OperationFailed.failureOf(cause).isTransient()) {
+      return failedFuture(cause);
+    }
+    return session
+        .change(request -> new AbortTransaction(request, begun.id()), MasterReply.Transaction.class)
+        .handle((aborted, failed) -> cause)
+        .thenCompose(CompletableFuture::failedFuture);
+  }
+
+  private static <T> CompletableFuture<T> recover(Throwable thrown, Failure.Kind kind, T value) {
+    return OperationFailed.failureOf(thrown).kind() == kind
+        ? completedFuture(value)
+        : failedFuture(thrown);
+  }
+}

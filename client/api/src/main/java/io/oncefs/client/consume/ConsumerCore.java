@@ -209,7 +209,8 @@ final class ConsumerCore {
       return Failure.of(
           Failure.Kind.READ_ONLY,
           "the cursor " + cursor + " is in a snapshot; choose another directory for it");
-    } else if (snapshot.last().equals(LastCommit.HIDDEN) && !snapshot.isOwnedBy(user)) {
+    } else if ((snapshot.last().equals(LastCommit.HIDDEN) || snapshot.bytes().finished())
+        && !snapshot.isOwnedBy(user)) {
       return snapshot.notOwner();
     } else if (framing != rules.settings().framing()) {
       return Failure.of(

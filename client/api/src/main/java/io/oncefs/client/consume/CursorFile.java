@@ -34,14 +34,20 @@ final class CursorFile {
     this.settings = settings;
   }
 
-  /** Returns whether a cursor file is still at its path, and a commit is the last of its name. */
+  /**
+   * Returns whether a cursor file is still at its path and as writable as it was, and a commit is
+   * the last of its name.
+   */
   CompletableFuture<Boolean> isCurrent(FileStatus file, String name, LastCommit commit) {
     return CursorLoader.lastCommit(context, name, file.file())
         .thenCombine(
             context.find(file.path()),
             (last, found) ->
                 last.isSameAs(commit)
-                    && found.map(FileStatus::file).equals(Optional.of(file.file())));
+                    && found
+                        .filter(
+                            now -> now.file().equals(file.file()) && now.access() == file.access())
+                        .isPresent());
   }
 
   /** Commits, and returns nothing if the commit was refused because it is not the next one. */
@@ -164,7 +170,8 @@ final class CursorFile {
         new Cursor.Header(before.framing(), before.stem(), CursorPaths.relativize(path, input));
     if (old.needsNewFileFor(context.user())) {
       return replace(old, header, notes, positions);
-    } else if (old.last().equals(LastCommit.HIDDEN)) {
+    } else if (old.last().equals(LastCommit.HIDDEN)
+        || old.file().access() == FileStatus.Access.FINISHED) {
       return OperationFailed.future(old.notOwner());
     }
     return explaining(

@@ -171,7 +171,10 @@ final class ReaderChanges {
   }
 
   private void rename() throws IOException {
-    String other = world.random.nextBoolean() ? outside() : parent() + "/" + world.newName();
+    String other =
+        world.random.nextBoolean()
+            ? outside()
+            : parent() + (path.contains("/.") ? "/." : "/") + world.newName();
     world.history.add("  to " + other);
     fs.rename(path, other);
     meanwhile();
@@ -296,13 +299,15 @@ final class ReaderChanges {
   }
 
   private void copyAndRestore() throws IOException {
-    // A clone is recognized by the name under which the reader knows its original.
+    // A clone is recognized only while it has the name and the chunks of a file in the trash.
     reader.catchUp();
     String copy = outside();
     run("cp -r -T " + path + " " + copy);
     meanwhile();
     maybeDelete();
     run("cp -r -T -f " + copy + " " + path);
+    world.observe();
+    reader.catchUp();
   }
 
   private void downloadAndUpload() throws IOException {

@@ -114,6 +114,11 @@ public enum Workload {
   CONSUME(0, 2, 0, 2, 500, 2, 50, 150),
   /** One user floods the servers beside a quiet one. It runs only when it is named. */
   FLOOD(0, 0, 0, 2, 500, 2, 50, 150),
+  /**
+   * A consumer and the bank run through a restore that loses commits. It runs only when it is
+   * named.
+   */
+  LOST_COMMITS(0, 2, 0, 2, 500, 2, 50, 150),
   /** Each seed draws its own features, faults and cluster. It runs only when it is named. */
   SWARM(0, 2, 0, 2, 500, 2, 50, 150);
 
@@ -239,6 +244,8 @@ public enum Workload {
       case SHARED -> EnumSet.of(Feature.SHARED_WRITERS);
       case CONSUME -> EnumSet.of(Feature.CONSUMERS);
       case FLOOD -> EnumSet.of(Feature.FLOOD);
+      case LOST_COMMITS ->
+          EnumSet.of(Feature.ARCHIVE_RESTORE, Feature.ARCHIVE, Feature.BANK, Feature.CONSUMERS);
       case SWARM -> EnumSet.allOf(Feature.class);
     };
   }

@@ -45,6 +45,7 @@ class SimulationTest {
           new Seeds(Workload.BANK, 2, 30),
           new Seeds(Workload.SHARED, 2, 30),
           new Seeds(Workload.CONSUME, 2, 8),
+          new Seeds(Workload.LOST_COMMITS, 1, 3),
           new Seeds(Workload.FLOOD, 2, 8),
           new Seeds(Workload.UPGRADE, 2, 30),
           new Seeds(Workload.TIERS, 1, 15),
@@ -86,7 +87,7 @@ class SimulationTest {
     }
     return switch (workload) {
       case TIERS, CODES -> 10;
-      case SWARM -> 30;
+      case SWARM, LOST_COMMITS -> 30;
       default -> EDIT_OPERATIONS;
     };
   }

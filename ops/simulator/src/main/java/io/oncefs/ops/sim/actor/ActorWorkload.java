@@ -11,7 +11,6 @@ import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CheckCounts;
-import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange.SetModified;
 import io.oncefs.protocol.MasterReply;
@@ -25,8 +24,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Actors that run beside the ordinary writers and readers, with checks of their own. */
 public abstract class ActorWorkload {
@@ -63,8 +60,6 @@ public abstract class ActorWorkload {
     /** Returns whether any fault has been injected so far. */
     boolean hadFaults();
   }
-
-  private static final Logger LOG = LoggerFactory.getLogger(ActorWorkload.class);
 
   public final SimCluster cluster;
 
@@ -163,15 +158,8 @@ public abstract class ActorWorkload {
     return allActors.stream().anyMatch(Actor::isBusy);
   }
 
-  /**
-   * Counts a wrong result that a known defect of the product explains.
-   *
-   * @param anomaly what the run must report once that defect is fixed
-   */
-  public final void excuseKnownDefect(Excuse defect, String anomaly) {
-    LOG.warn("{}: {}", defect, anomaly);
-    checks().excuse(defect);
-  }
+  /** Is called when the archive goes down, so that a restore will lose the next log entries. */
+  public void onArchiveDown() {}
 
   public final CheckCounts checks() {
     return run.checks();

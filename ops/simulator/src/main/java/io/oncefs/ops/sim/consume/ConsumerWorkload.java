@@ -90,7 +90,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   private boolean beganAtOldLevel;
   private boolean drained;
   private boolean steady;
-  private boolean racing;
+
   private int labels;
   private int names;
 
@@ -122,7 +122,14 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
   @Override
   public Runnable onBackup() {
-    return racing ? race.backUp() : () -> {};
+    return race.backUp();
+  }
+
+  @Override
+  public void onArchiveDown() {
+    if (steady && random.nextInt(3) > 0) {
+      race.begin();
+    }
   }
 
   @Override
@@ -140,7 +147,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   /** Stores the consumer's start before any fault, so that no restore takes its cursor away. */
   public void startConsumer(SimClient client) {
     steady = random.nextBoolean();
-    racing = steady && random.nextInt(3) > 0;
+
     drain(source, client.session(), false);
   }
 

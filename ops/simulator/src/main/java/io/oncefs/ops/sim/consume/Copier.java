@@ -52,7 +52,8 @@ final class Copier extends Actor {
     } else {
       switch (workload.race().turnOf(this)) {
         case ORDINARY -> poll(current, false);
-        case COMMIT -> poll(current, true);
+        case COMMIT -> commit(current);
+        case POLL_AND_COMMIT -> poll(current, true);
         case WAIT -> next();
       }
     }
@@ -114,6 +115,7 @@ final class Copier extends Actor {
           }
           if (!won) {
             hit(CoverageProbe.CONSUMER_OVERTAKEN);
+            consumer = workload.race().isRival(this) ? null : consumer;
           } else if (large) {
             hit(CoverageProbe.CONSUMER_STAGED);
           }

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arranges the hardest case of a restore. The process whose last commit was lost waits until its
- * rival has committed the same sequence again, and only then tries to continue.
+ * Arranges the hardest case of a restore. A process pauses after a commit that will be lost. It
+ * waits until its rival has committed the same sequence again, and only then tries to continue.
  */
 final class StaleCommitRace {
   /** The stale process gets several turns, so that it also has records to commit. */
@@ -20,8 +20,19 @@ final class StaleCommitRace {
   enum Turn {
     ORDINARY,
     WAIT,
-    COMMIT
+    /** It commits without polling, so that its positions stay behind. */
+    COMMIT,
+    POLL_AND_COMMIT
   }
+
+  private enum State {
+    NONE,
+    CHOOSING,
+    PAUSED,
+    RESTORED
+  }
+
+  private State state = State.NONE;
 
   /** The sequences of the consumer's transactions, by their ids. */
   private final Map<Long, Long> begun = new HashMap<>();
@@ -29,11 +40,10 @@ final class StaleCommitRace {
   /** The last committed sequence in the masters' log. */
   private long sequence;
 
-  private long lostSequence;
-  private @Nullable Copier lastWinner;
-
-  /** Set from a restore that loses commits until the race is over. */
+  /** The process that pauses, and the sequence of its last commit. */
   private @Nullable Copier stale;
+
+  private long lostSequence;
 
   private int staleTurns;
 
@@ -53,29 +63,42 @@ final class StaleCommitRace {
     }
   }
 
+  void begin() {
+    state = State.CHOOSING;
+  }
+
   void onWon(Copier process) {
-    lastWinner = process;
+    if (state == State.CHOOSING) {
+      state = State.PAUSED;
+      stale = process;
+      lostSequence = sequence;
+    }
   }
 
   /** Returns the action that takes back the commits that are logged from now on. */
   Runnable backUp() {
     long kept = sequence;
     return () -> {
-      lostSequence = sequence;
-      stale = kept < sequence ? lastWinner : null;
+      state = state == State.PAUSED ? State.RESTORED : State.NONE;
       sequence = kept;
     };
   }
 
+  /** Returns whether a process must commit without polling, for which it has to open the cursor. */
+  boolean isRival(Copier process) {
+    return state == State.RESTORED && !process.equals(stale);
+  }
+
   Turn turnOf(Copier process) {
-    if (stale == null || staleTurns == STALE_TURNS) {
-      return Turn.ORDINARY;
-    } else if (!process.equals(stale)) {
-      return sequence < lostSequence ? Turn.COMMIT : Turn.WAIT;
+    boolean isStale = process.equals(stale);
+    if (state != State.RESTORED) {
+      return state == State.PAUSED ? Turn.WAIT : Turn.ORDINARY;
     } else if (sequence < lostSequence) {
+      return isStale ? Turn.WAIT : Turn.COMMIT;
+    } else if (!isStale) {
       return Turn.WAIT;
     }
-    staleTurns++;
-    return Turn.COMMIT;
+    state = ++staleTurns == STALE_TURNS ? State.NONE : state;
+    return Turn.POLL_AND_COMMIT;
   }
 }

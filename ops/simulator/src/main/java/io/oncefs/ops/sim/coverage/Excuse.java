@@ -148,12 +148,7 @@ public enum Excuse {
   SWITCHOVER_OUTLASTED_FAULTS(
       Check.LIVE_SWITCHOVER,
       80,
-      "the faults kept it waiting; it must complete once they have ended"),
-  KNOWN_DEFECT_CONSUMER_SKIPS(
-      Check.CONSUMED_RECORD,
-      25,
-      "a consumer continued from a commit that a restore took back; a skipped record must be in"
-          + " a lost output, and a doubled one in a rival's commit since the restore");
+      "the faults kept it waiting; it must complete once they have ended");
 
   private final Check check;
   private final int percentMax;

@@ -128,6 +128,7 @@ public final class LiveRestore extends Disruption {
   private void stopArchiveIfCurrent() {
     if (leader().filter(each -> each.archive().index() >= rollbacks.firstKey() - 1).isPresent()) {
       Objects.requireNonNull(archive).setDown(true);
+      others.forEach(ActorWorkload::onArchiveDown);
       enter(State.LAGGING, random.nextLong(3 * SECOND));
     }
   }

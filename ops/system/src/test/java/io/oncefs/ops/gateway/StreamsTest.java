@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaInfo;
+import io.oncefs.client.core.RecordEnds;
 import io.oncefs.common.Limits;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cluster.Ports;
@@ -191,6 +192,13 @@ class StreamsTest {
 
     assertEquals(
         String.format(Locale.ROOT, "%016x_%08x%016x", fs.stat("/released").id(), 0, 3), offset);
+  }
+
+  @Test
+  void theInitialBodyDoesNotEndARecord() throws Exception {
+    assertEquals(201, a.status("PUT", "/initial", "half a li", TEXT));
+
+    assertEquals(Map.of(), fs.attributeOfEach(List.of("/initial"), RecordEnds.ATTRIBUTE));
   }
 
   @Test

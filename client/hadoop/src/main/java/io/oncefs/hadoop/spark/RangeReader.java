@@ -1,13 +1,17 @@
 package io.oncefs.hadoop.spark;
 
 import io.oncefs.client.InputPosition;
+import io.oncefs.client.InputRange;
 import io.oncefs.client.InputRecord;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.client.RecordReader;
 import io.oncefs.hadoop.BasicOnceFsFileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -29,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class RangeReader implements PartitionReader<InternalRow> {
   private static final Logger LOG = LoggerFactory.getLogger(RangeReader.class);
 
+  /** How many files are read at a time. Each may hold a buffer. */
+  private static final int OPEN_FILES_MAX = 16;
+
   /** Is sent to the executors. */
   record Factory(StreamOptions options, Broadcast<SerializableConfiguration> conf)
       implements PartitionReaderFactory {
@@ -43,16 +50,17 @@ final class RangeReader implements PartitionReader<InternalRow> {
     }
   }
 
-  private final StreamOptions options;
-
   /** A file system releases its client once nothing refers to it. */
   @SuppressWarnings({"UnusedVariable", "FieldCanBeLocal"})
   private final BasicOnceFsFileSystem fs;
 
   private final RecordReader reader;
 
-  /** The end offsets that have not been reached, by file key. */
-  private final Map<String, Long> remaining = new HashMap<>();
+  /** The files that have not been assigned to the reader yet. */
+  private final Iterator<List<RangePartition.Range>> waiting;
+
+  /** The unread ranges of the open files, by file key. The reader has the first range of each. */
+  private final Map<String, Deque<InputRange>> open = new HashMap<>();
 
   private Iterator<InputRecord> polled = Collections.emptyIterator();
   private @Nullable InputRecord current;
@@ -61,48 +69,53 @@ final class RangeReader implements PartitionReader<InternalRow> {
 
   private RangeReader(StreamOptions options, BasicOnceFsFileSystem fs, RangePartition partition)
       throws IOException {
-    this.options = options;
     this.fs = fs;
     this.reader = options.open(fs).reader();
-    for (RangePartition.Range each : partition.ranges()) {
-      InputPosition from = InputPosition.parse(each.from());
-      reader.assign(from, each.endOffset());
-      remaining.put(from.fileKey(), each.endOffset());
-    }
+    this.waiting = partition.files().iterator();
   }
 
   @Override
   public boolean next() throws IOException {
-    while (!polled.hasNext() && !remaining.isEmpty()) {
-      List<InputRecord> records = reader.poll(Duration.ZERO);
-      List<InputPosition> ended = reader.takeEnded();
-      polled = records.iterator();
-      // After an empty poll, whatever has not ended is shorter than it was.
-      for (InputPosition each : records.isEmpty() && ended.isEmpty() ? reader.positions() : ended) {
-        checkEnd(each);
+    while (!polled.hasNext() && (waiting.hasNext() || !open.isEmpty())) {
+      openFiles();
+      try {
+        polled = reader.poll(Duration.ZERO).iterator();
+      } catch (OnceFsException failed) {
+        throw new IOException(StreamOptions.explain(failed), failed);
       }
+      reader.takeEnded().forEach(this::onEnded);
     }
     current = polled.hasNext() ? polled.next() : null;
     return current != null;
   }
 
-  private void checkEnd(InputPosition reached) throws IOException {
-    long planned = Objects.requireNonNull(remaining.remove(reached.fileKey()));
-    if (reached.offset() < planned) {
-      String loss =
-          "the records of '"
-              + reached.name()
-              + "' in "
-              + options.path()
-              + " end at offset "
-              + reached.offset()
-              + " instead of "
-              + planned
-              + "; the file was truncated or removed after the batch was planned";
-      if (options.failOnDataLoss()) {
-        throw new IOException(loss);
-      }
-      LOG.warn("{}", loss);
+  private void openFiles() {
+    while (waiting.hasNext() && open.size() < OPEN_FILES_MAX) {
+      Deque<InputRange> ranges = new ArrayDeque<>();
+      waiting.next().forEach(each -> ranges.add(each.parse()));
+      assignFirst(ranges);
+    }
+  }
+
+  private void assignFirst(Deque<InputRange> ranges) {
+    reader.assign(ranges.element());
+    open.put(ranges.element().from().fileKey(), ranges);
+  }
+
+  /** A range ends early only if the options exclude its file, or allow skipping its bytes. */
+  private void onEnded(InputPosition reached) {
+    Deque<InputRange> ranges = Objects.requireNonNull(open.remove(reached.fileKey()));
+    InputRange planned = ranges.remove();
+    if (reached.offset() < planned.to().offset()) {
+      LOG.warn(
+          "skipping the bytes of {} from offset {} to {}: the file was excluded or changed after"
+              + " the batch was planned",
+          planned.path(),
+          Math.max(reached.offset(), planned.from().offset()),
+          planned.to().offset());
+    }
+    if (!ranges.isEmpty()) {
+      assignFirst(ranges);
     }
   }
 

@@ -6,6 +6,7 @@ import io.oncefs.client.RecordInput;
 import io.oncefs.hadoop.BasicOnceFsFileSystem;
 import java.io.IOException;
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.apache.hadoop.conf.Configuration;
@@ -17,15 +18,20 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * The options of a stream. ops/docs/hadoop.md describes them.
  *
  * @param path the input, as a Hadoop path
+ * @param renamedFrom the former path of the input; the same as {@code path} if none was given
  */
 record StreamOptions(
     String path,
+    String renamedFrom,
     RecordFormat format,
     int maxRecordBytes,
     long maxBytesPerTrigger,
     long maxRecordsPerTrigger,
     boolean startAtEnd,
-    boolean failOnDataLoss)
+    boolean failOnDataLoss,
+    boolean skipMalformed,
+    List<String> include,
+    List<String> exclude)
     implements Serializable {
   private static final int POLL_BYTES = 1 << 20;
 
@@ -40,14 +46,46 @@ record StreamOptions(
       throw new IllegalArgumentException(
           "give the source one path, as in load(\"oncefs://CLUSTER/logs\")");
     }
-    return new StreamOptions(
-        path,
-        RecordFormat.named(options.getOrDefault("recordFormat", "lines")),
-        (int) number(options, "maxRecordBytes", 8 << 20, ConsumerOptions.BYTES_MAX),
-        number(options, "maxBytesPerTrigger", Long.MAX_VALUE, Long.MAX_VALUE),
-        number(options, "maxRecordsPerTrigger", Long.MAX_VALUE, Long.MAX_VALUE),
-        !isFirst(options, "startingOffsets", "earliest", "latest"),
-        isFirst(options, "failOnDataLoss", "true", "false"));
+    String renamedFrom = options.getOrDefault("renamedFrom", "");
+    StreamOptions parsed =
+        new StreamOptions(
+            path,
+            renamedFrom.isEmpty() ? path : renamedFrom,
+            RecordFormat.named(options.getOrDefault("recordFormat", "lines")),
+            (int) number(options, "maxRecordBytes", 8 << 20, ConsumerOptions.BYTES_MAX),
+            number(options, "maxBytesPerTrigger", Long.MAX_VALUE, Long.MAX_VALUE),
+            number(options, "maxRecordsPerTrigger", Long.MAX_VALUE, Long.MAX_VALUE),
+            !isFirst(options, "startingOffsets", "earliest", "latest"),
+            isFirst(options, "failOnDataLoss", "true", "false"),
+            !isFirst(options, "skipMalformed", "false", "true"),
+            globs(options.getOrDefault("include", "")),
+            globs(options.getOrDefault("exclude", "")));
+    // This reports an invalid glob before the query starts.
+    var unused = parsed.consumerOptions();
+    return parsed;
+  }
+
+  /** Splits a list of globs at the commas that are not escaped, or within braces or brackets. */
+  private static List<String> globs(String text) {
+    List<String> globs = new ArrayList<>();
+    boolean inBraces = false;
+    boolean inBrackets = false;
+    int start = 0;
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (inBrackets || next == '[') {
+        inBrackets = next != ']';
+      } else if (next == '\\') {
+        i++;
+      } else if (inBraces || next == '{') {
+        inBraces = next != '}';
+      } else if (next == ',') {
+        globs.add(text.substring(start, i));
+        start = i + 1;
+      }
+    }
+    globs.add(text.substring(start));
+    return globs.stream().map(String::strip).filter(each -> !each.isEmpty()).toList();
   }
 
   private static long number(CaseInsensitiveStringMap options, String key, long absent, long max) {
@@ -85,13 +123,31 @@ record StreamOptions(
   }
 
   RecordInput open(BasicOnceFsFileSystem fs) throws IOException {
-    return fs.records(
-        new Path(path),
-        ConsumerOptions.DEFAULT
-            .format(format)
-            .maxRecordBytes(maxRecordBytes)
-            .maxPollBytes(POLL_BYTES)
-            .startAtEnd(startAtEnd)
-            .skipLost(!failOnDataLoss));
+    return fs.records(new Path(path), consumerOptions());
+  }
+
+  private ConsumerOptions consumerOptions() {
+    return ConsumerOptions.DEFAULT
+        .format(format)
+        .maxRecordBytes(maxRecordBytes)
+        .maxPollBytes(POLL_BYTES)
+        .startAtEnd(startAtEnd)
+        .skipLost(!failOnDataLoss)
+        .skipMalformed(skipMalformed)
+        .include(include)
+        .exclude(exclude);
+  }
+
+  /** Returns the value of the option {@code recordFormat}. */
+  String formatName() {
+    return format.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Returns the message of a failure, with Spark's names for the options in its remedy. */
+  static String explain(IOException failed) {
+    return String.valueOf(failed.getMessage())
+        .replace("option skipLost", "option failOnDataLoss=false")
+        .replace("option skipMalformed (--skip-malformed)", "option skipMalformed=true")
+        .replace("option exclude (--exclude)", "option exclude");
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.api.connector.source.SplitEnumerator;
 import org.apache.flink.api.connector.source.SplitEnumeratorContext;
 import org.apache.flink.api.connector.source.SplitsAssignment;
@@ -37,8 +38,11 @@ final class FileEnumerator implements SplitEnumerator<FileSplit, EnumeratorState
   private boolean started;
   private int nextReader;
 
-  /** Like {@link #started}, for the thread that lists. */
-  private volatile boolean hasListed;
+  /**
+   * The files that listings have found, for the thread that lists. It is null before the first
+   * listing, and may be ahead of {@link #known}.
+   */
+  private volatile @Nullable List<InputPosition> listed;
 
   FileEnumerator(
       SourceSettings settings, SplitEnumeratorContext<FileSplit> context, EnumeratorState state) {
@@ -46,7 +50,7 @@ final class FileEnumerator implements SplitEnumerator<FileSplit, EnumeratorState
     this.context = context;
     this.fs = settings.connect();
     this.started = state.started();
-    this.hasListed = state.started();
+    this.listed = state.started() ? state.known() : null;
     state.known().forEach(each -> known.put(each.fileKey(), each));
     state.unassigned().forEach(this::enqueue);
   }
@@ -62,8 +66,10 @@ final class FileEnumerator implements SplitEnumerator<FileSplit, EnumeratorState
 
   private List<FileSplit> list() throws OnceFsException {
     RecordInput input = fs.records(settings.path(), settings.options());
-    List<InputPosition> positions = hasListed ? input.list() : input.start();
-    hasListed = true;
+    List<InputPosition> before = listed;
+    List<InputPosition> positions = before == null ? input.start() : input.discover(before);
+    listed =
+        before == null ? positions : Stream.concat(before.stream(), positions.stream()).toList();
     return positions.stream().map(each -> new FileSplit(each, Long.MAX_VALUE)).toList();
   }
 
@@ -76,15 +82,14 @@ final class FileEnumerator implements SplitEnumerator<FileSplit, EnumeratorState
         .toList();
   }
 
-  private void onListed(List<FileSplit> splits, @Nullable Throwable thrown) {
+  private void onListed(List<FileSplit> added, @Nullable Throwable thrown) {
     if (thrown instanceof OnceFsException failed && failed.isRetriable() && !settings.bounded()) {
       LOG.warn("cannot list {} now: {}", settings.path(), failed.getMessage());
       return;
     } else if (thrown != null) {
-      throw new FlinkRuntimeException("cannot list " + settings.path(), thrown);
+      throw new FlinkRuntimeException(
+          "cannot list " + settings.path() + ": " + thrown.getMessage(), thrown);
     }
-    List<FileSplit> added =
-        splits.stream().filter(each -> !known.containsKey(each.splitId())).toList();
     requireNoCopies(added);
     for (FileSplit each : added) {
       known.put(each.splitId(), each.position());
@@ -109,7 +114,8 @@ final class FileEnumerator implements SplitEnumerator<FileSplit, EnumeratorState
         throw new FlinkRuntimeException(
             "the state of this source is for other files than those in "
                 + settings.path()
-                + "; a job cannot continue on a mirror");
+                + "; a job cannot continue on a mirror or another cluster. Start the job without"
+                + " this state");
       }
     }
   }

@@ -1,17 +1,16 @@
 package io.oncefs.flink.source;
 
 import io.oncefs.client.InputPosition;
+import io.oncefs.client.InputRecord;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.RecordReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.apache.flink.connector.base.source.reader.RecordsBySplits;
 import org.apache.flink.connector.base.source.reader.RecordsWithSplitIds;
 import org.apache.flink.connector.base.source.reader.splitreader.SplitReader;
@@ -32,8 +31,8 @@ final class FileSplitReader implements SplitReader<Fetched, FileSplit> {
   private final List<FileSplit> added = new ArrayList<>();
   private final Map<String, Long> endOffsets = new HashMap<>();
 
-  /** The splits that were last reported as complete. */
-  private final Set<String> complete = new HashSet<>();
+  /** The last position of each assigned split that was passed on for checkpoints. */
+  private final Map<String, InputPosition> reported = new HashMap<>();
 
   private @Nullable RecordReader reader;
 
@@ -47,13 +46,15 @@ final class FileSplitReader implements SplitReader<Fetched, FileSplit> {
     RecordsBySplits.Builder<Fetched> fetched = new RecordsBySplits.Builder<>();
     try {
       RecordReader current = reader();
-      current
-          .poll(POLL)
-          .forEach(each -> fetched.add(each.next().fileKey(), new Fetched(each, each.next())));
-      addCompletions(current, fetched);
+      for (InputRecord each : current.poll(POLL)) {
+        String split = each.next().fileKey();
+        fetched.add(split, new Fetched(each, each.next()));
+        reported.put(split, each.next());
+      }
+      addMoves(current, fetched);
       for (InputPosition each : current.takeEnded()) {
         warnIfIncomplete(each);
-        complete.remove(each.fileKey());
+        reported.remove(each.fileKey());
         fetched.addFinishedSplit(each.fileKey());
       }
     } catch (OnceFsException failed) {
@@ -66,14 +67,12 @@ final class FileSplitReader implements SplitReader<Fetched, FileSplit> {
   }
 
   /**
-   * Reports the files that were read to their ends in the trash, or have come back from it. A job
-   * that is restored after such a file is gone must know that it has missed nothing.
+   * Reports the positions that have changed without a record. A restored job must know which bytes
+   * were skipped, and that it has missed nothing in a file that has since left the trash.
    */
-  private void addCompletions(RecordReader current, RecordsBySplits.Builder<Fetched> fetched) {
+  private void addMoves(RecordReader current, RecordsBySplits.Builder<Fetched> fetched) {
     for (InputPosition each : current.positions()) {
-      if (each.isComplete()
-          ? complete.add(each.fileKey())
-          : !complete.isEmpty() && complete.remove(each.fileKey())) {
+      if (!each.equals(reported.put(each.fileKey(), each))) {
         fetched.add(each.fileKey(), new Fetched(null, each));
       }
     }
@@ -86,6 +85,7 @@ final class FileSplitReader implements SplitReader<Fetched, FileSplit> {
     for (FileSplit each : added) {
       reader.assign(each.position(), each.endOffset());
       endOffsets.put(each.splitId(), each.endOffset());
+      reported.put(each.splitId(), each.position());
     }
     added.clear();
     return reader;
@@ -95,9 +95,10 @@ final class FileSplitReader implements SplitReader<Fetched, FileSplit> {
     long end = Objects.requireNonNull(endOffsets.remove(last.fileKey()));
     if (end != Long.MAX_VALUE && last.offset() < end) {
       LOG.warn(
-          "the record at offset {} of '{}' in {} was incomplete when the job started, and is not"
-              + " read",
+          "the bytes from offset {} to {} of '{}' in {} are not read: the last record was"
+              + " incomplete when the job started, or the file has since been excluded or lost",
           last.offset(),
+          end,
           last.name(),
           settings.path());
     }

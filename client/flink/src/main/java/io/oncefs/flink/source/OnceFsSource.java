@@ -66,12 +66,12 @@ public final class OnceFsSource<T>
 
   @Override
   public SimpleVersionedSerializer<FileSplit> getSplitSerializer() {
-    return new StateSerializers.Splits();
+    return new StateSerializers.Splits(settings);
   }
 
   @Override
   public SimpleVersionedSerializer<EnumeratorState> getEnumeratorCheckpointSerializer() {
-    return new StateSerializers.Enumerators();
+    return new StateSerializers.Enumerators(settings);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.RecordFormat;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.flink.api.common.serialization.DeserializationSchema;
@@ -18,15 +19,23 @@ public final class OnceFsSourceBuilder {
   private boolean bounded;
   private boolean startAtEnd;
   private boolean skipLost;
+  private boolean skipMalformed;
+  private List<String> include = List.of();
+  private List<String> exclude = List.of();
+  private String renamedFrom;
   private Duration discoveryInterval = Duration.ofSeconds(10);
 
   OnceFsSourceBuilder(String masters, String path) {
+    this.masters = Objects.requireNonNull(masters, "masters");
+    this.path = normalize(path);
+    this.renamedFrom = this.path;
+  }
+
+  private static String normalize(String path) {
     if (!path.startsWith("/")) {
       throw new IllegalArgumentException("the path must begin with a slash; got '" + path + "'");
     }
-    this.masters = Objects.requireNonNull(masters, "masters");
-    this.path =
-        path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    return path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
   }
 
   /**
@@ -68,6 +77,35 @@ public final class OnceFsSourceBuilder {
     return this;
   }
 
+  /** Logs a warning instead of failing the job; see {@link ConsumerOptions#skipMalformed}. */
+  public OnceFsSourceBuilder skipMalformed() {
+    skipMalformed = true;
+    return this;
+  }
+
+  /** Reads only the files that match one of these globs; see {@link ConsumerOptions#include}. */
+  public OnceFsSourceBuilder include(String... globs) {
+    include = List.of(globs);
+    return this;
+  }
+
+  /** Reads no file that matches one of these globs; see {@link ConsumerOptions#exclude}. */
+  public OnceFsSourceBuilder exclude(String... globs) {
+    exclude = List.of(globs);
+    return this;
+  }
+
+  /**
+   * Accepts a checkpoint that was taken while the input had another path. The job keeps reading all
+   * files of that checkpoint, so use this only if the input was renamed.
+   *
+   * @throws IllegalArgumentException unless the path is absolute
+   */
+  public OnceFsSourceBuilder renamedFrom(String formerPath) {
+    renamedFrom = normalize(formerPath);
+    return this;
+  }
+
   /**
    * Sets how often an unbounded source lists its input for new files. The default is 10 seconds.
    */
@@ -99,13 +137,17 @@ public final class OnceFsSourceBuilder {
             masters,
             Map.copyOf(client),
             path,
+            renamedFrom,
             format,
             maxRecordBytes,
             bounded,
             startAtEnd,
             skipLost,
+            skipMalformed,
+            include,
+            exclude,
             discoveryInterval);
-    // This reports an invalid limit before the job is submitted.
+    // This reports an invalid limit or glob before the job is submitted.
     var unused = settings.options();
     return settings;
   }

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Writes the file that holds a consumer's {@link Cursor}. */
@@ -277,7 +276,7 @@ final class CursorFile {
     return context
         .session()
         .change(id -> new MasterRequest.Delete(id, temporary, false), MasterReply.Deleted.class)
-        .handle((deleted, thrown) -> outcome)
-        .thenCompose(Function.identity());
+        .handle((deleted, thrown) -> temporary)
+        .thenCompose(discarded -> outcome);
   }
 }

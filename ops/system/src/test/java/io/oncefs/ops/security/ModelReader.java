@@ -308,9 +308,11 @@ final class ModelReader {
           NUMBER.matcher(line).results().mapToLong(each -> Long.parseLong(each.group(1))).toArray();
       if (line.endsWith("come again")) {
         world.onRewound();
-      } else if (!file.find()) {
+      }
+      if (!file.find()) {
         continue;
-      } else if (line.contains(" continues at ")) {
+      }
+      if (line.contains(" continues at ")) {
         world.onAdopted(file.group(), line.contains("further records"));
       } else if (line.contains("were trimmed")) {
         world.onReported(file.group(), numbers[0], numbers[1]);

@@ -1268,12 +1268,14 @@ class GatewayTest {
             .map(S3Object::key)
             .toList());
     assertEquals(
-        List.of("in/", "my.consumers/"),
+        List.of("in/", "my.consumers/", "only/"),
         s3.listObjectsV2(list -> list.bucket(inbox).delimiter("/")).commonPrefixes().stream()
             .map(CommonPrefix::prefix)
             .toList());
     assertEquals(
-        0, s3.listObjectsV2(list -> list.bucket(inbox).prefix("only/").delimiter("/")).keyCount());
+        0,
+        s3.listObjectsV2(list -> list.bucket(inbox).prefix("only/below/").delimiter("/"))
+            .keyCount());
     assertEquals(
         409,
         assertThrows(S3Exception.class, () -> s3.deleteBucket(it -> it.bucket(inbox)))

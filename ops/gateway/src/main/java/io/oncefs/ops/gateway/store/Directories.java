@@ -12,14 +12,12 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadOnly;
-import io.oncefs.common.Limits;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Creates and removes the directories of a bucket as its keys come and go.
@@ -237,31 +235,6 @@ final class Directories {
         return false;
       }
       fs.delete(child.path(), false, FileCondition.ifId(entry.id()));
-    }
-  }
-
-  /** Whether a directory is no key, and has cursors of consumers below it but nothing else. */
-  boolean holdsOnlyCursors(ObjectPath directory, LongAdder cost) throws OnceFsException {
-    try {
-      // The first entry nearly always decides.
-      String after = "";
-      for (int max = 1; ; max = Math.min(Limits.PAGE_MAX, 4 * max)) {
-        List<FileInfo> page = fs.list(directory.path(), after, max);
-        cost.add(1L + page.size());
-        for (FileInfo each : page) {
-          ObjectPath child = directory.child(each);
-          if (!each.directory()
-              || !(ObjectPath.isAmongCursors(child.key()) || holdsOnlyCursors(child, cost))) {
-            return false;
-          }
-          after = each.name();
-        }
-        if (page.size() < max) {
-          return !after.isEmpty() && !isMarked(directory.path());
-        }
-      }
-    } catch (NotFound | NotADirectory | PermissionDenied unknown) {
-      return false;
     }
   }
 

@@ -80,12 +80,6 @@ final class KeyWalk {
     }
   }
 
-  /** A recursive walk needs no look ahead, because it finds no key among cursors. */
-  private boolean isHidden(String directory) throws OnceFsException {
-    return ObjectPath.isAmongCursors(directory)
-        || (!recursive && directories.holdsOnlyCursors(new ObjectPath(bucket, directory), cost));
-  }
-
   /** Returns the next key; null at the end. */
   @Nullable Entry next() throws OnceFsException {
     if (first != null) {
@@ -102,7 +96,7 @@ final class KeyWalk {
       }
       String name = DirectoryCursor.keyOf(file);
       String key = level.key() + name;
-      if (file.directory() && isHidden(key)) {
+      if (file.directory() && ObjectPath.isAmongCursors(key)) {
         continue;
       }
       if (!file.directory() || !recursive) {

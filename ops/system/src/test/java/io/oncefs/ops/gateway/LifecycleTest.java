@@ -4,6 +4,7 @@ import static io.oncefs.ops.gateway.SdkClients.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
@@ -546,7 +547,7 @@ class LifecycleTest {
   }
 
   @Test
-  void cursorsOfConsumersDoNotExpire() throws IOException {
+  void cursorsOfConsumersSurviveExpiryAndARefusedDeletionOfTheBucket() throws IOException {
     createBucket("consumed", "ann");
     put("in/a", 1, false);
     Set<String> cursors = Set.of("in/.consumers/job", "in/.a.consumers/job");
@@ -560,6 +561,11 @@ class LifecycleTest {
 
     scan(one);
 
+    assertEquals(cursors, keys());
+    assertEquals(
+        403,
+        assertThrows(S3Exception.class, () -> ann.deleteBucket(it -> it.bucket(bucket)))
+            .statusCode());
     assertEquals(cursors, keys());
   }
 }

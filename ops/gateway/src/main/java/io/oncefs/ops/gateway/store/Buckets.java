@@ -100,9 +100,12 @@ public final class Buckets {
       if (!found.directory()) {
         throw missing();
       }
+      if (deleteIfEmpty(found)) {
+        return;
+      }
       try {
         Directories directories = new Directories(caller);
-        // The cursors must stay if the bucket does.
+        // The caller may delete the bucket. The cursors must still stay if it has a key.
         if (new KeyWalk(caller, bucket.bucket(), "", "", true, new LongAdder()).next() == null) {
           directories.removeCursors(bucket);
         }
@@ -115,6 +118,16 @@ public final class Buckets {
       throw missing();
     } catch (DirectoryNotEmpty full) {
       throw new S3Error(Code.BucketNotEmpty, "The bucket is not empty.");
+    }
+  }
+
+  /** Fails if the caller may not delete the bucket, whether it is empty or not. */
+  private boolean deleteIfEmpty(FileInfo bucket) throws IOException {
+    try {
+      fs.delete(bucket.path(), false, FileCondition.ifId(bucket.id()));
+      return true;
+    } catch (DirectoryNotEmpty full) {
+      return false;
     }
   }
 }

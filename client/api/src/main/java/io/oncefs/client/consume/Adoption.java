@@ -3,7 +3,8 @@ package io.oncefs.client.consume;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
-import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.client.session.SharedChunks;
+import io.oncefs.common.FileId;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileStatus;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +31,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the positions of a cursor to the files of an input, after either was copied or moved.
  *
- * <p>A file keeps its own position if it has one. Otherwise it takes that of the file to which its
- * first chunk was written, or else that of a file with its path. A path alone can mislead after a
- * rotation, so the last bytes that were read are compared while the earlier file still has them.
+ * <p>A file keeps its own position if it has one. Otherwise it takes that of a file with its path,
+ * or else that of its <em>source</em>, the file to which its first chunk was written. A path can
+ * mislead after a rotation. So it does not count if its position is the source of another file
+ * instead, or if the last bytes that were read differ.
  */
 final class Adoption {
   private static final int SAMPLE_BYTES = 4 << 10;
   private static final Set<Failure.Kind> UNREACHABLE =
-      Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.PERMISSION_DENIED);
+      Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.NOT_A_DIRECTORY, Failure.Kind.PERMISSION_DENIED);
 
   /**
    * The new position in a file, and the old one that it continues, if any.
@@ -52,6 +56,9 @@ final class Adoption {
   /** The positions of the files that are not listed, by name, and the newest file first. */
   private final Map<String, List<Position>> byName = new HashMap<>();
 
+  /** The source of each file that has no position of its own. */
+  private final Map<FileId, Position> sources = new ConcurrentHashMap<>();
+
   Adoption(InputContext context, InputRules rules, CursorSnapshot snapshot) {
     this.context = context;
     this.rules = rules;
@@ -61,60 +68,103 @@ final class Adoption {
 
   CompletableFuture<ConsumerReset.Outcome> run() {
     return InputWalk.list(context, rules.input())
+        .thenCompose(this::addExcluded)
         .thenCompose(this::matchAll)
         .thenCombine(lastOfOriginal(), this::outcome);
   }
 
-  private CompletableFuture<List<Match>> matchAll(InputPath.Listing listing) {
-    Set<Position.Key> listed =
-        listing.files().stream().map(rules::keyOf).collect(Collectors.toSet());
+  /** The files that the globs leave out keep their positions too. */
+  private CompletableFuture<List<FileStatus>> addExcluded(InputPath.Listing listing) {
+    List<String> excluded =
+        byKey.values().stream()
+            .filter(each -> !rules.input().filter().selects(each.name()))
+            .map(this::pathOf)
+            .distinct()
+            .toList();
+    return Steps.map(excluded, each -> Steps.unless(UNREACHABLE, context.stat(each)))
+        .thenApply(
+            found ->
+                Stream.concat(
+                        listing.files().stream(),
+                        found.stream().flatMap(Optional::stream).filter(each -> !each.directory()))
+                    .toList());
+  }
+
+  private CompletableFuture<List<Match>> matchAll(List<FileStatus> files) {
+    Set<Position.Key> listed = files.stream().map(rules::keyOf).collect(Collectors.toSet());
     byKey.values().stream()
         .filter(each -> !listed.contains(each.key()))
         .sorted(Comparator.comparingLong(each -> -each.key().file()))
         .forEach(each -> byName.computeIfAbsent(each.name(), name -> new ArrayList<>()).add(each));
-    return Steps.map(listing.files(), this::match);
+    return Steps.forEach(
+            files.stream().filter(each -> !byKey.containsKey(rules.keyOf(each))).toList(),
+            this::findSource)
+        .thenApply(done -> renamedSources(files))
+        .thenCompose(renamed -> Steps.map(files, each -> match(each, renamed)));
   }
 
-  private CompletableFuture<Match> match(FileStatus file) {
-    Position start = rules.startOf(file);
-    Position own = byKey.get(start.key());
-    if (own != null) {
-      return completedFuture(new Match(own.foundAs(start.key(), start.name()), own, true));
+  /** If a source is still at its path, the other files with its chunks are new clones of it. */
+  private Set<Position> renamedSources(List<FileStatus> files) {
+    Set<Position> renamed = new HashSet<>(sources.values());
+    for (FileStatus each : files) {
+      Position source = sources.get(each.file());
+      renamed.remove(
+          source != null && pathOf(source).equals(each.path())
+              ? source
+              : byKey.get(rules.keyOf(each)));
     }
+    return renamed;
+  }
+
+  private CompletableFuture<?> findSource(FileStatus file) {
     return context
         .session()
         .ask(
             new MasterRequest.ListChunks(file.file(), file.firstOffset(), 1),
             MasterReply.Chunks.class)
-        .thenApply(page -> candidates(start, page.chunks()))
-        .thenCompose(
-            candidates ->
-                MeasuredFile.open(context.session(), file.file())
-                    .thenCompose(copy -> firstThatFits(start, copy, candidates)));
+        .thenAccept(
+            page ->
+                page.chunks().stream()
+                    .filter(
+                        each -> each.start() - each.offsetInChunk() == each.description().start())
+                    .map(
+                        each ->
+                            new Position.Key(context.cluster(), each.description().file().value()))
+                    .flatMap(each -> Stream.ofNullable(byKey.get(each)))
+                    .forEach(source -> sources.put(file.file(), source)));
   }
 
-  private Iterator<Position> candidates(Position start, List<ChunkInfo> firstChunks) {
-    Stream<Position> sources =
-        firstChunks.stream()
-            .filter(each -> each.start() - each.offsetInChunk() == each.description().start())
-            .flatMap(
-                each ->
-                    Stream.ofNullable(
-                        byKey.get(
-                            new Position.Key(
-                                context.cluster(), each.description().file().value()))));
-    return Stream.concat(sources, byName.getOrDefault(start.name(), List.of()).stream())
-        .sorted(Comparator.comparing(Position::complete))
-        .iterator();
+  private CompletableFuture<Match> match(FileStatus file, Set<Position> renamed) {
+    Position start = rules.startOf(file);
+    Position own = byKey.get(start.key());
+    if (own != null) {
+      return completedFuture(new Match(own.foundAs(start.key(), start.name()), own, true));
+    }
+    Position source = sources.get(file.file());
+    Stream<Position> namesakes =
+        byName.getOrDefault(start.name(), List.of()).stream()
+            .filter(each -> each.equals(source) || !renamed.contains(each));
+    Iterator<Position> candidates =
+        Stream.concat(namesakes, Stream.ofNullable(source).filter(renamed::contains))
+            .distinct()
+            .iterator();
+    FileLookup copy =
+        new FileLookup(
+            context, new Probe(start, false, file.path(), Probe.Scope.MEASURE, List.of()));
+    return copy.measureListed()
+        .thenCompose(
+            found -> firstThatFits(start, copy.file(), found.restoredLength(), candidates));
   }
 
   private CompletableFuture<Match> firstThatFits(
-      Position start, MeasuredFile copy, Iterator<Position> candidates) {
+      Position start, MeasuredFile copy, long restoredLength, Iterator<Position> candidates) {
     if (!candidates.hasNext()) {
       return completedFuture(new Match(start, null, true));
     }
     Position old = candidates.next();
-    long offset = Math.min(old.offset(), copy.measurement().length());
+    // Whatever was appended to a restored file is new. A mirror's copy has its original's mark.
+    boolean restored = restoredLength > 0 && old.originalId() != start.originalId();
+    long offset = Math.min(old.offset(), restored ? restoredLength : copy.measurement().length());
     Position position = start.since(old.sinceMillis()).at(offset, copy.measurement().revisions());
     CompletableFuture<Optional<Match>> unverified =
         completedFuture(Optional.of(new Match(position, old, old.complete())));
@@ -122,13 +172,31 @@ final class Adoption {
         old.key().cluster() != context.cluster()
             ? unverified
             : MeasuredFile.open(context.session(), old.file())
-                .thenCompose(original -> compare(old, original, position, copy));
+                .thenCompose(
+                    original ->
+                        withinClone(old, original, position, copy)
+                            .thenCompose(within -> compare(old, original, within, copy)));
     return Steps.recover(compared, UNREACHABLE, () -> unverified)
         .thenCompose(
             match ->
                 match
                     .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> firstThatFits(start, copy, candidates)));
+                    .orElseGet(() -> firstThatFits(start, copy, restoredLength, candidates)));
+  }
+
+  /** Moves a position back to where a clone has got appends of its own. */
+  private CompletableFuture<Position> withinClone(
+      Position old, MeasuredFile original, Position position, MeasuredFile copy) {
+    Measurement kept = original.measurement();
+    long from = Math.max(kept.firstOffset(), copy.measurement().firstOffset());
+    return SharedChunks.end(context.session(), old.file(), position.file(), from)
+        .thenApply(
+            end ->
+                from < end
+                        && end < position.offset()
+                        && old.isWithin(kept.length(), kept.revisions())
+                    ? position.at(end, copy.measurement().revisions())
+                    : position);
   }
 
   /** Returns no match if the copy lacks the bytes that were read. */
@@ -195,7 +263,8 @@ final class Adoption {
         positions.add(each);
       } else {
         report.add(
-            pathOf(each)
+            "an earlier "
+                + pathOf(each)
                 + " was read up to offset "
                 + each.offset()
                 + ", but that file is not in the input, and is forgotten");
@@ -203,7 +272,7 @@ final class Adoption {
     }
     Collections.sort(report);
     long sequence = snapshot.cursor().sequence();
-    if (original.sequence() != sequence) {
+    if (original.sequence() != sequence || snapshot.cursor().hasGap()) {
       report.add(
           "these are the positions of commit "
               + sequence

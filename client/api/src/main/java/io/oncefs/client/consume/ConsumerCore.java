@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * LOADING     the cursor is missing, empty, or a former owner's       PREPARING
  * PREPARING   it was created, started or taken over                   LOADING
  * LOADING     the cursor is valid                                     READY
+ * LOADING     it is valid, but was opened with other globs            COMMITTING
  * READY       poll                                                    POLLING
  * POLLING     there are records                                       READY
  * POLLING     there are none, but files have come, gone or ended      COMMITTING
@@ -102,7 +103,10 @@ final class ConsumerCore {
   /** Is {@code UNCOMMITTED} only while there are positions in memory. */
   private Work work = Work.NONE;
 
-  /** A failure of the input, which stands if no other commit is found. Set only while verifying. */
+  /**
+   * A failure of the input, which stands if no other commit is found. Set only while verifying or
+   * committing.
+   */
   private @Nullable Failure suspected;
 
   /** When the commit in {@link #loaded} was last known to be the last one. */
@@ -194,12 +198,20 @@ final class ConsumerCore {
       enter(State.PREPARING);
       return new ConsumerEffect.TakeOver(snapshot);
     }
+    CursorNotes notes = snapshot.cursor().notes();
     loaded =
         new Loaded(
-            new InputSet(rules, snapshot.cursor().positions(), snapshot.isTrustedBy(user)),
+            new InputSet(
+                rules,
+                snapshot.cursor().positions(),
+                key -> snapshot.isTrustedBy(user) && !notes.unvouched().contains(key)),
             new CursorTail(snapshot, rules.input().filter(), changeBytesMin));
     verifiedNanos = now.nanos();
-    return call instanceof PollCall ? pollInput(now) : end();
+    if (call instanceof PollCall) {
+      return pollInput(now);
+    }
+    // A reset needs the new globs, even if the first poll fails.
+    return notes.filter().equals(rules.input().filter()) ? end() : store(Map.of(), now);
   }
 
   private @Nullable Failure refusal(CursorCheck.Checked checked) {
@@ -293,13 +305,11 @@ final class ConsumerCore {
 
   ConsumerEffect onVerified(boolean isLast, Now now) {
     require(State.VERIFYING);
-    Failure failure = suspected;
-    suspected = null;
     verifiedNanos = now.nanos();
     if (!isLast) {
       discard();
     }
-    return isLast && failure != null ? fail(failure) : proceed(now);
+    return proceed(now);
   }
 
   private ConsumerEffect store(Map<String, Slice> outputs, Now now) {
@@ -323,6 +333,11 @@ final class ConsumerCore {
 
   /** Goes on after a step that has found no records. */
   private ConsumerEffect proceed(Now now) {
+    Failure failure = suspected;
+    suspected = null;
+    if (failure != null && loaded != null) {
+      return fail(failure);
+    }
     if (!(call instanceof PollCall poll)) {
       return end();
     } else if (loaded == null) {
@@ -331,11 +346,14 @@ final class ConsumerCore {
     return poll.leftNanos(now) > 0 ? pollInput(now) : end();
   }
 
-  ConsumerEffect onFailure(Failure failure) {
+  ConsumerEffect onFailure(Failure failure, Now now) {
     if (state == State.POLLING && !failure.isTransient()) {
       // Another process, or a reset, may have moved past the problem.
       suspected = failure;
-      return verify();
+      // The file that has failed may be new, and must still be known after a restart.
+      return work == Work.NONE && requireNonNull(loaded).hasChanges()
+          ? store(Map.of(), now)
+          : verify();
     } else if (state == State.COMMITTING) {
       discard();
     }
@@ -385,6 +403,9 @@ final class ConsumerCore {
     invariant(
         work == Work.NONE || state != State.COMMITTING,
         "a commit passes records without their outputs");
-    invariant(suspected == null || state == State.VERIFYING, "%s was not reported", suspected);
+    invariant(
+        suspected == null || state == State.VERIFYING || state == State.COMMITTING,
+        "%s was not reported",
+        suspected);
   }
 }

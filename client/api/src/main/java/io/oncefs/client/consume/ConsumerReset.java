@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Moves an existing consumer by a commit, so that its running processes follow. */
 public final class ConsumerReset {
@@ -155,7 +156,21 @@ public final class ConsumerReset {
                       losses.stream().sorted().toList()));
     }
     return StartPositions.of(context, input)
-        .thenApply(positions -> Outcome.of(inputs.rules().input(), positions, List.of()));
+        .thenApply(
+            positions ->
+                Outcome.of(inputs.rules().input(), withExcluded(positions, snapshot), List.of()));
+  }
+
+  /** A move to the end keeps the positions of the files that the globs leave out. */
+  private List<Position> withExcluded(List<Position> listed, CursorSnapshot snapshot) {
+    Cursor old = snapshot.cursor();
+    boolean keeps = target.equals(new ToEdge(true)) && !snapshot.isCopy() && !snapshot.isMoved();
+    // If a file has two positions, the later one counts.
+    return Stream.concat(
+            old.positions().stream()
+                .filter(each -> keeps && !old.notes().filter().selects(each.name())),
+            listed.stream())
+        .toList();
   }
 
   private static List<String> pathsOf(InputSet inputs) {

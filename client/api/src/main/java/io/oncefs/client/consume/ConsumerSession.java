@@ -110,7 +110,8 @@ public final class ConsumerSession {
             each -> each instanceof ConsumerEffect.Return || each instanceof ConsumerEffect.Fail,
             each ->
                 perform(each)
-                    .exceptionally(thrown -> core.onFailure(OperationFailed.failureOf(thrown))))
+                    .exceptionally(
+                        thrown -> core.onFailure(OperationFailed.failureOf(thrown), now())))
         .thenCompose(
             last ->
                 last instanceof ConsumerEffect.Fail fail

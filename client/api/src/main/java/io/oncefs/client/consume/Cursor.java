@@ -1,9 +1,11 @@
 package io.oncefs.client.consume;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.security.Permission;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param committedMillis when that was made, by its client's clock
  * @param checkpointBytes the approximate size of the last checkpoint
  * @param changeBytes the approximate size of the commits after it
- * @param hasGap whether commits after the last checkpoint are missing
+ * @param hasGap whether commits after the last checkpoint are missing, or other bytes follow them
  */
 record Cursor(
     Header header,
@@ -122,6 +124,7 @@ record Cursor(
     long checkpointBytes = 0;
     long seenBytes = 0;
     CursorNotes notes = CursorNotes.NONE;
+    List<Position.Key> unvouched = new ArrayList<>();
     long sequence = 0;
     long millis = 0;
     boolean hasGap = false;
@@ -140,7 +143,7 @@ record Cursor(
           millis = Long.parseLong(commit.group(2));
           checkpointBytes = checkpointBytes == 0 ? seenBytes : checkpointBytes;
         } else if (line.startsWith(CursorNotes.PREFIX)) {
-          notes = notes.read(line);
+          notes = notes.read(line, unvouched::add);
         } else if (!apply(line, positions) || positions.size() > POSITIONS_MAX) {
           return null;
         }
@@ -149,7 +152,7 @@ record Cursor(
           ? null
           : new Cursor(
               new Header(framing, afterKeyword(name), afterKeyword(input)),
-              notes,
+              notes.withUnvouched(unvouched.stream()),
               List.copyOf(positions.values()),
               sequence,
               millis,
@@ -159,6 +162,27 @@ record Cursor(
     } catch (IllegalArgumentException malformed) {
       return null;
     }
+  }
+
+  /** Like {@link #parse}, for a file that has other bytes after its last whole commit. */
+  static @Nullable Cursor parseDamaged(byte[] bytes) {
+    Matcher commits =
+        Pattern.compile("\n" + COMMIT.pattern() + "(?=\n)").matcher(new String(bytes, ISO_8859_1));
+    Cursor kept =
+        parse(
+            Arrays.copyOf(
+                bytes, commits.results().mapToInt(each -> each.end() + 1).max().orElse(0)));
+    return kept == null
+        ? null
+        : new Cursor(
+            kept.header,
+            kept.notes,
+            kept.positions,
+            kept.sequence,
+            kept.committedMillis,
+            kept.checkpointBytes,
+            kept.changeBytes,
+            true);
   }
 
   /**

@@ -76,9 +76,7 @@ final class CursorCheck {
         case CUT ->
             Failure.of(
                 Failure.Kind.TRUNCATED,
-                subject
-                    + "was truncated, so the records of its lost commits would come again"
-                    + remedy,
+                subject + "was truncated or edited, so records may come again" + remedy,
                 snapshot.bytes().length());
         case EDITED ->
             Failure.of(

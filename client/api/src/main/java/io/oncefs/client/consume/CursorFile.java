@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes the file that holds a consumer's {@link Cursor}. */
@@ -168,13 +169,31 @@ final class CursorFile {
     Cursor.Header header =
         new Cursor.Header(before.framing(), before.stem(), CursorPaths.relativize(path, input));
     if (old.needsNewFileFor(context.user())) {
-      return replace(old, header, notes, positions);
+      return (old.hasNameOfOtherThan(context.user())
+              ? distrust(input, notes, positions)
+              : completedFuture(notes))
+          .thenCompose(checked -> replace(old, header, checked, positions));
     } else if (old.last().equals(LastCommit.HIDDEN)
         || old.file().access() == FileStatus.Access.FINISHED) {
       return OperationFailed.future(old.notOwner());
     }
     return explaining(
         checkpoint(old.file(), old.last(), header, notes, positions), old.file(), Set.of());
+  }
+
+  /** A former owner may have named any file. If the listing fails, no file is vouched for. */
+  private CompletableFuture<CursorNotes> distrust(
+      String input, CursorNotes notes, List<Position> positions) {
+    return InputWalk.list(context, new InputPath(input, notes.filter()))
+        .exceptionally(thrown -> InputPath.Listing.EMPTY)
+        .thenApply(
+            listing -> listing.files().stream().map(FileStatus::file).collect(Collectors.toSet()))
+        .thenApply(
+            listed ->
+                notes.withUnvouched(
+                    positions.stream()
+                        .filter(each -> !listed.contains(each.file()))
+                        .map(Position::key)));
   }
 
   private CompletableFuture<Boolean> checkpoint(
@@ -184,6 +203,8 @@ final class CursorFile {
       CursorNotes notes,
       List<Position> positions) {
     long sequence = Math.max(0, follows.sequence()) + 1;
+    // A damaged file may end within a line.
+    byte[] separator = file.sealedLength() > 0 || file.openTail() ? new byte[] {'\n'} : new byte[0];
     // The retention of the input must not trim a cursor that lies within it.
     CompletableFuture<FileStatus> exempted =
         follows.equals(LastCommit.NONE)
@@ -203,7 +224,7 @@ final class CursorFile {
                         header.transactionName(file),
                         follows,
                         sequence,
-                        Slice.of(text),
+                        Slice.of(RecordScanner.joined(separator, List.of(Slice.of(text)))),
                         true,
                         Map.of())))
         .thenApply(Optional::isPresent);

@@ -110,10 +110,12 @@ final class CursorLoader {
     return file.read(from, file.measurement().length())
         .thenCompose(
             bytes -> {
+              boolean isAll = from == first || count >= READ_BYTES_MAX;
               Cursor cursor = Cursor.parse(bytes);
+              cursor = cursor == null && isAll ? Cursor.parseDamaged(bytes) : cursor;
               if (cursor != null) {
                 return completedFuture(cursor);
-              } else if (from == first || count >= READ_BYTES_MAX) {
+              } else if (isAll) {
                 return Steps.fail(
                     Failure.Kind.INVALID_ARGUMENT,
                     path

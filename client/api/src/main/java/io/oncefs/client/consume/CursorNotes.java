@@ -2,7 +2,10 @@ package io.oncefs.client.consume;
 
 import io.oncefs.common.Checks;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,9 +15,12 @@ import java.util.stream.Stream;
  *
  * @param binding {@link Binding#NONE} if version 0.3.0 wrote the last checkpoint
  * @param filter the globs of the process that committed last
+ * @param unvouched the files that a former owner has named, and that were not in the input since
  */
-record CursorNotes(Binding binding, FileFilter filter, Skip.Totals skipped) {
-  static final CursorNotes NONE = new CursorNotes(Binding.NONE, FileFilter.ALL, Skip.Totals.NONE);
+record CursorNotes(
+    Binding binding, FileFilter filter, Skip.Totals skipped, Set<Position.Key> unvouched) {
+  static final CursorNotes NONE =
+      new CursorNotes(Binding.NONE, FileFilter.ALL, Skip.Totals.NONE, Set.of());
 
   /** Version 0.3.0 passes over any line that begins with "commit", unless it is the last one. */
   static final String PREFIX = "commit note ";
@@ -30,15 +36,20 @@ record CursorNotes(Binding binding, FileFilter filter, Skip.Totals skipped) {
   }
 
   CursorNotes with(Binding newBinding) {
-    return new CursorNotes(newBinding, filter, skipped);
+    return new CursorNotes(newBinding, filter, skipped, unvouched);
   }
 
   CursorNotes with(FileFilter newFilter) {
-    return new CursorNotes(binding, newFilter, skipped);
+    return new CursorNotes(binding, newFilter, skipped, unvouched);
   }
 
   CursorNotes plus(Skip.Totals later) {
-    return new CursorNotes(binding, filter, skipped.plus(later));
+    return new CursorNotes(binding, filter, skipped.plus(later), unvouched);
+  }
+
+  CursorNotes withUnvouched(Stream<Position.Key> files) {
+    return new CursorNotes(
+        binding, filter, skipped, files.collect(Collectors.toCollection(LinkedHashSet::new)));
   }
 
   /** Returns a line for each note that is not empty. */
@@ -50,6 +61,7 @@ record CursorNotes(Binding binding, FileFilter filter, Skip.Totals skipped) {
     }
     filter.include().forEach(each -> notes.add("include " + each.text()));
     filter.exclude().forEach(each -> notes.add("exclude " + each.text()));
+    unvouched.forEach(each -> notes.add("unvouched " + each.text()));
     if (skipped.count() > 0) {
       notes.add("skipped " + skipped.count() + " " + skipped.bytes() + " " + skipped.last());
     }
@@ -59,9 +71,10 @@ record CursorNotes(Binding binding, FileFilter filter, Skip.Totals skipped) {
   /**
    * Adds the note in a line. One of an unknown kind is ignored.
    *
+   * @param onUnvouched collects those files, because there may be many
    * @throws IllegalArgumentException if it is malformed
    */
-  CursorNotes read(String line) {
+  CursorNotes read(String line, Consumer<Position.Key> onUnvouched) {
     String[] note = fields(line.substring(PREFIX.length()), 2);
     return switch (note[0]) {
       case "file" -> {
@@ -79,7 +92,13 @@ record CursorNotes(Binding binding, FileFilter filter, Skip.Totals skipped) {
         yield new CursorNotes(
             binding,
             filter,
-            new Skip.Totals(Long.parseLong(totals[0]), Long.parseLong(totals[1]), totals[2]));
+            new Skip.Totals(Long.parseLong(totals[0]), Long.parseLong(totals[1]), totals[2]),
+            unvouched);
+      }
+      case "unvouched" -> {
+        String[] key = fields(note[1], 2);
+        onUnvouched.accept(Position.Key.parse(key[0], key[1]));
+        yield this;
       }
       default -> this;
     };

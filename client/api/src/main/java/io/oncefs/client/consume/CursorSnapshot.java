@@ -60,12 +60,15 @@ record CursorSnapshot(
    * Returns whether this user owns the file, but needs another one to commit under its own name.
    */
   boolean needsNewFileFor(String user) {
-    String stem = cursor.header().stem();
     return isOwnedBy(user)
         && file.access() != FileStatus.Access.SNAPSHOT
-        && (bytes.finished()
-            || last.equals(LastCommit.HIDDEN)
-            || (permission != null && stem.startsWith("@") && !stem.startsWith("@" + user + "/")));
+        && (bytes.finished() || hasNameOfOtherThan(user));
+  }
+
+  boolean hasNameOfOtherThan(String user) {
+    String stem = cursor.header().stem();
+    return last.equals(LastCommit.HIDDEN)
+        || (permission != null && stem.startsWith("@") && !stem.startsWith("@" + user + "/"));
   }
 
   /** Returns whether the content was written for another file. */

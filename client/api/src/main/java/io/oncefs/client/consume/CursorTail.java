@@ -71,6 +71,9 @@ final class CursorTail {
     boolean checkpoint =
         needsCheckpoint
             || changeBytes + changes.length > Math.max(changeBytesMin, 2 * checkpointBytes);
+    if (checkpoint) {
+      notes = notes.withUnvouched(notes.unvouched().stream().filter(inputs::isUnvouched));
+    }
     byte[] text =
         checkpoint ? Cursor.checkpoint(header, notes, inputs.positions(), next, millis) : changes;
     return new CursorCommit(

@@ -60,6 +60,11 @@ final class FileLookup {
         .exceptionally(this::onFailure);
   }
 
+  /** Measures a file that need not be located, and fails if that fails. */
+  CompletableFuture<Probe.Measured> measureListed() {
+    return measure().thenApply(Probe.Measured.class::cast);
+  }
+
   private Probe.Finding onFailure(Throwable thrown) {
     Failure failure = OperationFailed.failureOf(thrown);
     return deleted && failure.kind() == Failure.Kind.PERMISSION_DENIED

@@ -19,6 +19,11 @@ final class FileSignature {
       return "compressed with xz";
     } else if (startsWith(head, 'P', 'K', 3, 4)) {
       return "a zip archive";
+    } else if (head.length > 3
+        && startsWith(head, 'B', 'Z', 'h', head[3], '1', 'A', 'Y', '&', 'S', 'Y')) {
+      return "compressed with bzip2";
+    } else if (startsWith(head, 'P', 'A', 'R', '1', 0x15)) {
+      return "a Parquet file";
     }
     boolean wide =
         startsWith(head, 0xff, 0xfe)

@@ -29,7 +29,7 @@ public record Glob(String text) {
         "a glob has 1 to %s characters, and no control characters",
         LENGTH_MAX);
     Checks.argument(
-        !text.startsWith("/") && !text.startsWith("./") && !text.endsWith("/"),
+        !text.startsWith("/") && !text.endsWith("/"),
         "a glob matches a name or a path below the input, such as '*.log' or 'old/**'; got '%s'",
         text);
     new Match(text, "").run();
@@ -37,7 +37,13 @@ public record Glob(String text) {
 
   /** Matches a path below an input. A glob without a slash matches only its last name. */
   boolean matches(String path) {
-    return new Match(text, text.contains("/") ? path : CursorPaths.nameOf(path)).run();
+    String whole = text.startsWith("./") ? "./" + path : path;
+    return new Match(text, text.contains("/") ? whole : CursorPaths.nameOf(path)).run();
+  }
+
+  /** Returns the glob that matches only this path below an input. */
+  static String literal(String path) {
+    return "./" + path.replaceAll("[\\\\*?\\[\\]{},]", "\\\\$0");
   }
 
   /** Tracks the lengths of all prefixes of a path that the glob has matched so far. */

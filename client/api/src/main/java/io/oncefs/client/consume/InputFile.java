@@ -162,6 +162,10 @@ final class InputFile {
     return bound.planned() == null ? location.path() : bound.planned().path();
   }
 
+  boolean isVouched() {
+    return location.vouched();
+  }
+
   Place place() {
     return location.place();
   }
@@ -405,12 +409,10 @@ final class InputFile {
     if (position.complete()
         || problems.skipsIf(
             rules.settings().skipLost(),
-            rest("is not in the input, and another user can write the cursor that names it"),
+            rest("is not in the input, and another user may have written the cursor that names it"),
             Kind.PERMISSION_DENIED,
             0,
-            "run the consumer as the cursor's owner, with a cursor that nobody else may write, or "
-                + InputRules.SKIP_LOST
-                + " (--skip-lost)")) {
+            "bring the file back into the input, or " + InputRules.SKIP_LOST + " (--skip-lost)")) {
       retire(Place.LEFT);
     }
   }
@@ -581,6 +583,8 @@ final class InputFile {
       invariant(end > position.offset(), "a skip in %s ends at %s", position, end);
       position = at(end);
     } else {
+      // The remedy may be to delete the file, which a reader without listings must notice too.
+      onUnlisted();
       invalidate();
     }
   }

@@ -1,6 +1,7 @@
 package io.oncefs.client.consume;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.common.ShellWord;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.Arrays;
 import java.util.List;
@@ -63,6 +64,9 @@ record InputPath(String path, FileFilter filter) {
   static String excludeOr(String name, String other) {
     return name.isEmpty()
         ? other
-        : "leave '" + name + "' out with the option exclude (--exclude), or " + other;
+        : "leave "
+            + ShellWord.of(Glob.literal(name))
+            + " out with the option exclude (--exclude), or "
+            + other;
   }
 }

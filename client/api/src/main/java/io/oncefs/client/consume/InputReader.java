@@ -35,7 +35,8 @@ public final class InputReader {
   /** Returns a reader of only the files that are assigned to it. */
   public static InputReader assigned(InputContext context, String path) {
     return new InputReader(
-        context, new InputSet(context.rules(path, true, InputRules.SKIP_LOST), List.of(), true));
+        context,
+        new InputSet(context.rules(path, true, InputRules.SKIP_LOST), List.of(), key -> true));
   }
 
   /**
@@ -44,7 +45,8 @@ public final class InputReader {
   public static InputReader resume(
       InputContext context, String path, Collection<Position> positions) {
     return new InputReader(
-        context, new InputSet(context.rules(path, false, InputRules.SKIP_LOST), positions, true));
+        context,
+        new InputSet(context.rules(path, false, InputRules.SKIP_LOST), positions, key -> true));
   }
 
   /** Returns the positions at which to start in the files that have none of these. */

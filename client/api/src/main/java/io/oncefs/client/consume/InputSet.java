@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,20 +89,22 @@ final class InputSet {
   /** Is {@link Long#MAX_VALUE} exactly if the files are assigned, or the set was stopped. */
   private long listingDueNanos;
 
-  /** The number of open tails in the last listing. */
-  private int openTails;
+  /** How many files of the last listing have an open tail, or end within a record. */
+  private int polledFiles;
 
   /**
    * Continues at some positions. Files that are listed and have none are read from offset 0.
    *
-   * @param trusted whether the positions are known to be in files that were in the input
+   * @param trusted says which of these files are known to have been in the input
    */
-  InputSet(InputRules rules, Collection<Position> positions, boolean trusted) {
+  InputSet(InputRules rules, Collection<Position> positions, Predicate<Position.Key> trusted) {
     this.rules = rules;
     this.problems = new Problems(rules);
     this.listingDueNanos = rules.assigned() ? Long.MAX_VALUE : LookupSchedule.NOW;
     positions.forEach(
-        each -> files.put(each.key(), InputFile.resumed(rules, problems, each, trusted)));
+        each ->
+            files.put(
+                each.key(), InputFile.resumed(rules, problems, each, trusted.test(each.key()))));
   }
 
   InputRules rules() {
@@ -138,6 +141,11 @@ final class InputSet {
 
   @Nullable InputFile file(Position.Key key) {
     return files.get(key);
+  }
+
+  boolean isUnvouched(Position.Key key) {
+    InputFile file = files.get(key);
+    return file != null && !file.isVouched();
   }
 
   /** Returns the paths of the files that end within a record, as far as they were examined. */
@@ -276,7 +284,12 @@ final class InputSet {
         && missing.stream().anyMatch(each -> failIfRenamedCopy(each, matcher))) {
       return;
     }
-    openTails = (int) listing.files().stream().filter(FileStatus::openTail).count();
+    polledFiles =
+        (int) listing.files().stream().filter(FileStatus::openTail).count()
+            + (int)
+                files.values().stream()
+                    .filter(each -> each.isIncomplete() && !each.hadOpenTail())
+                    .count();
     // Missing files come first, so that their loss is reported before any further record.
     missing.stream()
         .filter(each -> !each.isRetired())
@@ -284,7 +297,8 @@ final class InputSet {
     add(unknown, matcher, missing);
     for (FileStatus each : listing.files()) {
       InputFile file = requireNonNull(files.get(rules.keyOf(each)));
-      if (!each.openTail()) {
+      // The close of a stream can end a record without any change that a listing shows.
+      if (!each.openTail() && !file.isIncomplete()) {
         schedule.forget(file);
       }
       update(file, now, () -> file.onListed(each));
@@ -398,10 +412,11 @@ final class InputSet {
               : TRASH_PAUSE_NANOS;
       schedule.set(file, now + Math.min(pause, TRASH_PAUSE_NANOS));
     } else if (file.place() == Place.LISTED
-        ? !file.position().complete() && (file.hadOpenTail() || schedule.hasGrown(file))
+        ? !file.position().complete()
+            && (file.hadOpenTail() || file.isIncomplete() || schedule.hasGrown(file))
         : !file.isRetired()) {
       schedule.setAfterPause(
-          file, now, rules.assigned() ? files.size() - trashed.size() : openTails);
+          file, now, rules.assigned() ? files.size() - trashed.size() : polledFiles);
     }
   }
 

@@ -3,7 +3,6 @@ package io.oncefs.client.consume;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.RecordEnds;
-import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.List;
@@ -40,17 +39,15 @@ public final class StartPositions {
         new FileLookup(context, new Probe(first, false, file.path(), Probe.Scope.MEASURE, null));
     CompletableFuture<Position> last =
         lookup
-            .run()
+            .measureListed()
             .thenCompose(
-                finding ->
-                    finding instanceof Probe.Measured found
-                        ? endOf(lookup.file(), found.measurement(), rules.settings().framing())
-                            .thenApply(
-                                end ->
-                                    first
-                                        .at(end, found.measurement().revisions())
-                                        .since(found.millis()))
-                        : OperationFailed.future(((Probe.Failed) finding).failure()));
+                found ->
+                    endOf(lookup.file(), found.measurement(), rules.settings().framing())
+                        .thenApply(
+                            end ->
+                                first
+                                    .at(end, found.measurement().revisions())
+                                    .since(found.millis())));
     return Steps.recover(last, InputPath.ABSENT, () -> completedFuture(first));
   }
 

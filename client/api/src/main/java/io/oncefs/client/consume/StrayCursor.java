@@ -84,6 +84,16 @@ final class StrayCursor {
                             each.snapshot().cursor().positions().stream()
                                 .map(Position::key)
                                 .anyMatch(key::equals))
-                    .map(each -> cursor));
+                    .map(each -> each.snapshot().input()))
+        // After a rotation, the cursor belongs to the new file at the old path.
+        .thenCompose(
+            former ->
+                former.isEmpty()
+                    ? completedFuture(former)
+                    : context
+                        .find(former.get())
+                        .thenApply(
+                            successor ->
+                                successor.isEmpty() ? Optional.of(cursor) : Optional.empty()));
   }
 }

@@ -65,7 +65,8 @@ class CursorTest {
         new CursorNotes(
             new CursorNotes.Binding(new Position.Key(-1, 9), 8, 7),
             new FileFilter(List.of(new Glob("a *")), List.of(new Glob("b"))),
-            new Skip.Totals(2, 30, "a loss"));
+            new Skip.Totals(2, 30, "a loss"),
+            Set.of(new Position.Key(1, 2)));
     String text = new String(Cursor.checkpoint(HEADER, notes, List.of(), 1, 200), UTF_8);
 
     assertEquals(
@@ -76,6 +77,7 @@ class CursorTest {
         commit note file ffffffffffffffff 9 8 7
         commit note include a *
         commit note exclude b
+        commit note unvouched 1 2
         commit note skipped 2 30 a loss
         commit 1 200
         """,

@@ -46,13 +46,21 @@ class GlobTest {
     assertTrue(matched > 1_000);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"data", "f [1].csv", "d/{a,b}*?\\"})
+  void aLiteralMatchesOnlyItsPath(String path) {
+    Glob glob = new Glob(Glob.literal(path));
+    assertTrue(glob.matches(path));
+    assertFalse(glob.matches("below/" + path));
+  }
+
   @Test
   void doesNotBacktrack() {
     assertFalse(new Glob("*a".repeat(100) + "b").matches("a".repeat(255)));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "/logs/*", "./a", "old/", "[a", "{a,b", "{a,{b}}", "a\\", "a\n"})
+  @ValueSource(strings = {"", "/logs/*", "old/", "[a", "{a,b", "{a,{b}}", "a\\", "a\n"})
   void refusesAGlobThatIsInvalidOrCannotMatch(String glob) {
     assertThrows(IllegalArgumentException.class, () -> new Glob(glob));
   }

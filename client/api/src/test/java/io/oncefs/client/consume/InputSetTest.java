@@ -47,7 +47,7 @@ class InputSetTest {
     return new InputSet(
         new InputRules(new InputPath("/in", FileFilter.ALL), settings, 1, assigned, ""),
         positions,
-        true);
+        key -> true);
   }
 
   private File write(SplittableRandom random, Framing framing, int records, boolean varied) {

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Named consumers and record readers, through the public API. */
 @Timeout(120)
@@ -325,6 +326,7 @@ class ConsumerTest {
     fs.finish("/rotate/log.1");
     assertEquals(List.of(), drain(consumer));
     assertEquals(1, info("/rotate/log").files());
+    assertTrue(fs.consumer("c", "/rotate/log.1").isNew());
   }
 
   @Test
@@ -380,6 +382,87 @@ class ConsumerTest {
     assertEquals(List.of("1"), drain(consumer));
     fs.truncate(cursor("/older"), before);
     assertThrows(Truncated.class, () -> fs.consumer("c", "/older"));
+  }
+
+  @Test
+  void aCursorThatEndsWithinALineCanBeAdopted() throws IOException {
+    CLUSTER.write("/torn", "1\n");
+    drain(fs.consumer("c", "/torn"));
+    long kept = fs.length(cursor("/torn"));
+    CLUSTER.write("/torn", "2\n");
+    drain(fs.consumer("c", "/torn"));
+    fs.truncate(cursor("/torn"), kept + 5);
+
+    assertThrows(Truncated.class, () -> fs.consumer("c", "/torn"));
+    assertTrue(fs.consumers().adopt(cursor("/torn"), "/torn", false).get(1).endsWith("come again"));
+    assertEquals(List.of("2"), drain(fs.consumer("c", "/torn")));
+  }
+
+  @Test
+  void anEndThatIsMarkedAfterTheSealIsNoticed() throws IOException {
+    CLUSTER.write("/closed/a", "1\n2");
+    fs.seal(fs.stat("/closed/a").id());
+    RecordConsumer consumer = fs.consumer("c", "/closed");
+    assertEquals(List.of("1"), drain(consumer));
+
+    fs.endRecord(fs.stat("/closed/a"));
+
+    assertEquals(List.of("2"), drain(consumer));
+  }
+
+  @Test
+  void clonesAndExcludedFilesKeepTheirPositionsThroughResets() throws IOException {
+    CLUSTER.write("/months/jan", "header\n");
+    fs.clone("/months/jan", "/months/feb");
+    CLUSTER.write("/months/feb", "1\n");
+    assertEquals(3, drain(fs.consumer("c", "/months")).size());
+    fs.consumer("c", "/months", ConsumerOptions.DEFAULT.exclude(List.of("feb")));
+    CLUSTER.write("/months/feb", "2\n");
+
+    fs.consumers().resetToEnd(cursor("/months"), "/months");
+    CLUSTER.exits(0, "cp", "-r", "/months", "/copied");
+    fs.consumers().adopt(cursor("/copied"), "/copied", false);
+
+    assertEquals(List.of("2"), drain(fs.consumer("c", "/copied")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletingANewFileWithABadRecordReportsItAndKeepsTheOthers(boolean restarts)
+      throws IOException {
+    String input = "/bad-" + restarts;
+    fs.mkdirs(input);
+    ConsumerOptions small = ConsumerOptions.DEFAULT.maxRecordBytes(3);
+    RecordConsumer consumer = fs.consumer("c", input, small);
+    CLUSTER.write(input + "/a", "too long\nok\n");
+    consumer.stopAtEnd();
+    assertThrows(MalformedRecord.class, () -> poll(consumer));
+
+    fs.delete(input + "/a", false);
+
+    assertEquals(List.of("ok"), drain(restarts ? fs.consumer("c", input, small) : consumer));
+    assertEquals(9, info(input).skippedBytes());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAdoptedFileContinuesWhereItsRestoredBytesEnd(boolean expunges) throws IOException {
+    String input = "/back-" + expunges;
+    CLUSTER.write(input + "/a", "1\n");
+    fs.createSnapshot(input, input + "-then");
+    CLUSTER.write(input + "/a", "2\n");
+    drain(fs.consumer("c", input));
+    fs.delete(input + "/a", false);
+    drain(fs.consumer("c", input));
+    CLUSTER.exits(0, "snapshot", "restore", input + "-then/a");
+    CLUSTER.write(input + "/a", "3\n4\n");
+    if (expunges) {
+      fs.emptyTrash(input);
+    }
+
+    fs.consumers().adopt(cursor(input), input, false);
+
+    assertEquals(List.of("3", "4"), drain(fs.consumer("c", input)));
   }
 
   @Test

@@ -378,6 +378,9 @@ final class ReaderChanges {
     }
     admin.chmod(world.cursorDirectory, OPEN_TO_ALL);
     forger.replace(forged.path(), world.cursor());
+    if (world.random.nextBoolean()) {
+      admin.chown(world.cursor(), "alice", "");
+    }
     reader.continueAs(world.any(List.of(world.admin, world.alice)));
     reader.catchUp();
   }

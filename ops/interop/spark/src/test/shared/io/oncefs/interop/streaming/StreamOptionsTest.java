@@ -24,11 +24,9 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.hadoop.fs.FileSystem;
-import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Logger;
 import org.apache.logging.log4j.core.appender.WriterAppender;
-import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.spark.api.java.function.VoidFunction2;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -69,10 +67,12 @@ class StreamOptionsTest {
     WriterAppender appender =
         WriterAppender.newBuilder().setName("warnings").setTarget(WARNINGS).build();
     appender.start();
-    Configurator.setLevel("io.oncefs", Level.WARN);
+    // A logger keeps the level that it has when it gets an appender.
+    spark.sparkContext().setLogLevel("WARN");
     Logger logger = (Logger) LogManager.getLogger("io.oncefs");
     logger.addAppender(appender);
     logger.setAdditive(false);
+    spark.sparkContext().setLogLevel("OFF");
   }
 
   @AfterAll

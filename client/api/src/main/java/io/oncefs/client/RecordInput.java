@@ -5,7 +5,9 @@ import io.oncefs.client.consume.InputReader;
 import io.oncefs.client.consume.Position;
 import io.oncefs.client.consume.StartPositions;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A file or a directory tree of records, for programs that store their positions themselves. It is
@@ -55,6 +57,16 @@ public final class RecordInput {
     SerialCalls calls = new SerialCalls(skipListener);
     return RecordReader.wrap(
         calls.await(() -> InputReader.discover(calls.reporting(context), path, unwrap(known))));
+  }
+
+  /** Returns whether the file of any of these positions is in this input, which may be missing. */
+  public boolean containsAny(List<InputPosition> positions) throws OnceFsException {
+    Set<String> keys = positions.stream().map(InputPosition::fileKey).collect(Collectors.toSet());
+    try {
+      return list().stream().map(InputPosition::fileKey).anyMatch(keys::contains);
+    } catch (NotFound | NotADirectory missing) {
+      return false;
+    }
   }
 
   private static List<Position> unwrap(List<InputPosition> positions) {

@@ -57,10 +57,28 @@ final class FileEnumerator implements SplitEnumerator<FileSplit, EnumeratorState
 
   @Override
   public void start() {
+    if (!settings.renamedFrom().equals(settings.path())) {
+      requireRenamed();
+    }
     if (!settings.bounded()) {
       context.callAsync(this::list, this::onListed, 0, settings.discoveryInterval().toMillis());
     } else if (!started) {
       context.callAsync(this::listWithEnds, this::onListed);
+    }
+  }
+
+  private void requireRenamed() {
+    List<InputPosition> files = List.copyOf(known.values());
+    try {
+      if (fs.records(settings.renamedFrom(), settings.options()).containsAny(files)
+          && !fs.records(settings.path(), settings.options()).containsAny(files)) {
+        throw new FlinkRuntimeException(
+            settings.renamedFrom()
+                + " was not renamed, because it still has the files of this state. To read another"
+                + " input, start the job without this state");
+      }
+    } catch (OnceFsException failed) {
+      throw new FlinkRuntimeException("cannot check renamedFrom: " + failed.getMessage(), failed);
     }
   }
 

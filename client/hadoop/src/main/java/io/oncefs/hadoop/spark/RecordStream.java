@@ -46,7 +46,6 @@ final class RecordStream implements MicroBatchStream, SupportsTriggerAvailableNo
   private final Broadcast<SerializableConfiguration> sharedConf;
 
   /** A file system releases its client once nothing refers to it. */
-  @SuppressWarnings({"UnusedVariable", "FieldCanBeLocal"})
   private final BasicOnceFsFileSystem fs;
 
   private final RecordInput input;
@@ -152,6 +151,12 @@ final class RecordStream implements MicroBatchStream, SupportsTriggerAvailableNo
             ? log.load(logged.entry)
             : BatchLog.State.unlogged(((StreamOffset.Inline) start).files);
     if (identity.isRenamedSince(start)) {
+      if (options.openFormer(fs).containsAny(state.files()) && !input.containsAny(state.files())) {
+        throw new IllegalStateException(
+            identity.renamedFrom()
+                + " was not renamed, because it still has the checkpoint's files. To read another"
+                + " input, use a new checkpointLocation");
+      }
       identity.checkRename(
           (StreamOffset.Logged) start, input.discover(state.files()), options.failOnDataLoss());
     }

@@ -126,6 +126,10 @@ record StreamOptions(
     return fs.records(new Path(path), consumerOptions());
   }
 
+  RecordInput openFormer(BasicOnceFsFileSystem fs) throws IOException {
+    return fs.records(new Path(renamedFrom), consumerOptions());
+  }
+
   private ConsumerOptions consumerOptions() {
     return ConsumerOptions.DEFAULT
         .format(format)

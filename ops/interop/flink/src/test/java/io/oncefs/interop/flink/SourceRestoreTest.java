@@ -135,10 +135,29 @@ class SourceRestoreTest {
         listTwice(state).unassigned().stream().map(each -> each.position().name()).toList());
   }
 
+  @Test
+  void renamedFromIsRefusedUntilTheInputWasRenamed() throws Throwable {
+    write("a", "1\n");
+    EnumeratorState state = listTwice(new EnumeratorState(false, List.of(), List.of()));
+    OnceFsSourceBuilder renamed = Deployment.source(input + "-new").renamedFrom(input);
+
+    assertTrue(
+        assertThrows(RuntimeException.class, () -> listTwice(renamed, state))
+            .getMessage()
+            .contains("was not renamed"));
+    Deployment.ADMIN.rename(input, input + "-new");
+    assertEquals(state, listTwice(renamed, state));
+  }
+
   private EnumeratorState listTwice(EnumeratorState state) throws Throwable {
+    return listTwice(source(), state);
+  }
+
+  private static EnumeratorState listTwice(OnceFsSourceBuilder source, EnumeratorState state)
+      throws Throwable {
     try (MockSplitEnumeratorContext<FileSplit> context = new MockSplitEnumeratorContext<>(1);
         SplitEnumerator<FileSplit, EnumeratorState> enumerator =
-            source().build().restoreEnumerator(context, state)) {
+            source.build().restoreEnumerator(context, state)) {
       enumerator.start();
       context.runPeriodicCallable(0);
       context.runPeriodicCallable(0);

@@ -184,6 +184,7 @@ class StreamOptionsTest {
     assertEquals(List.of("1"), run("/old", Map.of()));
     assertEquals(List.of(), run("/other/..//old/", Map.of()));
     assertFails("recordFormat=lines", "/old", Map.of("recordFormat", "length-prefixed"));
+    assertFails("was not renamed", "/new", Map.of("renamedFrom", "/old"));
     fs.rename("/old", "/new");
     uncommit(0);
     assertFails("renamedFrom=/old", "/new");

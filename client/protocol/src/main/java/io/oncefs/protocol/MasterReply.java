@@ -73,8 +73,18 @@ public sealed interface MasterReply {
     }
   }
 
-  /** Answers {@code GetProperties}. */
-  record Properties(FileStatus status, FileProperties properties) implements MasterReply {}
+  /**
+   * Answers {@code GetProperties}.
+   *
+   * @param awaitsSalvage whether a salvage may still put bytes back into the file. Masters before
+   *     version 0.4.0 do not say.
+   */
+  record Properties(FileStatus status, FileProperties properties, boolean awaitsSalvage)
+      implements MasterReply {
+    public Properties(FileStatus status, FileProperties properties) {
+      this(status, properties, false);
+    }
+  }
 
   /**
    * Answers {@code ListSnapshots}.

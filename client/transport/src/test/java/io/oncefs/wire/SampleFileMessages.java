@@ -134,7 +134,8 @@ final class SampleFileMessages {
             TRIMMED,
             new FileProperties(
                 ATTRIBUTES, new Retention(1, 2), "/", new Quota(3, 4), new Usage(5, 6))),
-        new MasterReply.Properties(TRIMMED, new FileProperties(List.of(), null, "", null, null)),
+        new MasterReply.Properties(
+            TRIMMED, new FileProperties(List.of(), null, "", null, null), true),
         new MasterReply.Properties(
             TRIMMED,
             new FileProperties(List.of(), null, "", null, null, FileProperties.Saved.NONE)),

@@ -185,7 +185,9 @@ final class TableQueries {
 
   private static MasterReply properties(RowSource rows, String path, FileRow row) {
     return new MasterReply.Properties(
-        new RevisionIndex(rows).status(path, row), new PropertyIndex(rows).of(row));
+        new RevisionIndex(rows).status(path, row),
+        new PropertyIndex(rows).of(row),
+        new ChunkIndex(rows).refusalDuringSalvage(row.id()) != null);
   }
 
   private static MasterReply listSnapshots(RowSource rows, MasterRequest.ListSnapshots request) {

@@ -149,8 +149,7 @@ final class Adoption {
             .distinct()
             .iterator();
     FileLookup copy =
-        new FileLookup(
-            context, new Probe(start, false, file.path(), Probe.Scope.MEASURE, List.of()));
+        new FileLookup(context, new Probe(start, 0, file.path(), Probe.Scope.MEASURE, List.of()));
     return copy.measureListed()
         .thenCompose(
             found -> firstThatFits(start, copy.file(), found.restoredLength(), candidates));

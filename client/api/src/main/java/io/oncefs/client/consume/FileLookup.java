@@ -29,6 +29,8 @@ final class FileLookup {
   /** A restore raises ids and revisions by more than this above all earlier ones. */
   private static final long RESTORE_GAP_MIN = 1L << 31;
 
+  private static final long SALVAGE_PAUSE_NANOS = 200_000_000;
+
   private final InputContext context;
   private final Probe probe;
   private final FileId id;
@@ -97,7 +99,7 @@ final class FileLookup {
   private CompletableFuture<List<Attribute>> readAttributes(MeasuredFile measured) {
     file = measured;
     long length = measured.measurement().length();
-    if (!probe.planned()
+    if (probe.bound() == 0
         && length == probe.position().offset()
         && probe.position().isWithin(length, measured.measurement().revisions())) {
       return completedFuture(List.of());
@@ -106,12 +108,33 @@ final class FileLookup {
     MasterRequest get =
         new MasterRequest.GetProperties(status == null ? probe.path() : status.path(), id);
     return Steps.unless(InputPath.ABSENT, context.session().ask(get, MasterReply.Properties.class))
-        .thenApply(
-            reply ->
-                reply
-                    .filter(each -> each.status().file().equals(id))
-                    .map(each -> each.properties().attributes())
-                    .orElse(List.of()));
+        .thenApply(reply -> reply.filter(each -> each.status().file().equals(id)))
+        .thenCompose(
+            reply -> reply.map(this::onProperties).orElseGet(() -> completedFuture(List.of())));
+  }
+
+  /** Bytes are not lost while the salvage may bring them back, or may have done so just now. */
+  private CompletableFuture<List<Attribute>> onProperties(MasterReply.Properties reply) {
+    long length = file().measurement().length();
+    Revisions revisions = file().measurement().revisions();
+    boolean isShort = length < Math.max(probe.position().offset(), probe.bound());
+    boolean isRestored = revisions.pending() || revisions.latest() > RESTORE_GAP_MIN;
+    boolean hasChanged =
+        reply.status().sealedLength() > length || !reply.status().revisions().equals(revisions);
+    if (!isShort || !(reply.awaitsSalvage() || (isRestored && hasChanged))) {
+      return completedFuture(reply.properties().attributes());
+    }
+    // The pause keeps a caller that retries at once from flooding the masters.
+    return context
+        .session()
+        .pause(SALVAGE_PAUSE_NANOS)
+        .thenCompose(
+            paused ->
+                Steps.fail(
+                    Failure.Kind.UNAVAILABLE,
+                    probe.path()
+                        + " lacks its end after a restore; try again when `oncefs metadata report`"
+                        + " says that the salvage is complete"));
   }
 
   private CompletableFuture<Probe.Finding> onAttributes(List<Attribute> attributes) {

@@ -278,7 +278,7 @@ final class InputFile {
     Range planned = bound.planned();
     return new Probe(
         planned == null ? position : planned.to(),
-        planned != null,
+        bound.equals(Bound.NONE) ? 0 : bound.offset(),
         location.path(),
         place() == Place.LISTED ? Probe.Scope.MEASURE : unlisted,
         state == State.NEW ? predecessors : null);

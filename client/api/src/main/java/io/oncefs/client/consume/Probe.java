@@ -10,16 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Asks the driver to look one file up.
  *
  * @param position the furthest position in the file that the reader relies on
- * @param planned whether the bytes before that position are still to be read
+ * @param bound the offset up to which the file is to be read; 0 if there is none
  * @param path where the file was last seen
  * @param predecessors for a new file, the files that had its name before; otherwise null
  */
 record Probe(
-    Position position,
-    boolean planned,
-    String path,
-    Scope scope,
-    @Nullable List<FileId> predecessors) {
+    Position position, long bound, String path, Scope scope, @Nullable List<FileId> predecessors) {
 
   /** What must be found out. */
   enum Scope {

@@ -36,7 +36,7 @@ public final class StartPositions {
       return completedFuture(first);
     }
     FileLookup lookup =
-        new FileLookup(context, new Probe(first, false, file.path(), Probe.Scope.MEASURE, null));
+        new FileLookup(context, new Probe(first, 0, file.path(), Probe.Scope.MEASURE, null));
     CompletableFuture<Position> last =
         lookup
             .measureListed()

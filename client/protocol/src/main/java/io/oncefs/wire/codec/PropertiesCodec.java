@@ -101,6 +101,7 @@ final class PropertiesCodec {
       to.setPolicy(write(policy)).setPolicyPath(properties.policyPath());
     }
     return PropertiesReply.newBuilder()
+        .setAwaitsSalvage(reply.awaitsSalvage())
         .setStatus(FileCodec.write(reply.status()))
         .setProperties(to)
         .build();
@@ -122,7 +123,8 @@ final class PropertiesCodec {
                 : null,
             from.hasSaved() ? read(from.getSaved()) : null,
             from.hasPolicy() ? read(from.getPolicy()) : null,
-            FieldChecks.path(from.getPolicyPath())));
+            FieldChecks.path(from.getPolicyPath())),
+        reply.getAwaitsSalvage());
   }
 
   static SavedPropertiesProto write(Saved saved) {

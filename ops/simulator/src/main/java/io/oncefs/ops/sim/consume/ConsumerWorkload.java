@@ -67,6 +67,8 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   /** The index of the actors that run in the consumer's own processes. */
   private static final int COPIER = -1;
 
+  private static final int SKIPPING_READER = -2;
+
   private static final int FAILURES_MAX = 100;
 
   final Records records;
@@ -149,6 +151,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
     steady = random.nextBoolean();
 
     drain(source, client.session(), false);
+    addProcess(cluster, SKIPPING_READER);
   }
 
   /**
@@ -162,6 +165,10 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
   boolean isDisrupted() {
     return run.isDisrupted();
+  }
+
+  void anomaly(String what) {
+    run.anomaly(what);
   }
 
   StaleCommitRace race() {
@@ -225,7 +232,12 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
   @Override
   protected List<Actor> actors(SimClient client, int index) {
-    return List.of(index == COPIER ? new Copier(this, client) : new Producer(this, client));
+    return List.of(
+        switch (index) {
+          case COPIER -> new Copier(this, client);
+          case SKIPPING_READER -> new SkippingReader(this, client);
+          default -> new Producer(this, client);
+        });
   }
 
   /**

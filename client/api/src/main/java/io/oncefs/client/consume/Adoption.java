@@ -152,18 +152,26 @@ final class Adoption {
         new FileLookup(context, new Probe(start, 0, file.path(), Probe.Scope.MEASURE, List.of()));
     return copy.measureListed()
         .thenCompose(
-            found -> firstThatFits(start, copy.file(), found.restoredLength(), candidates));
+            found ->
+                firstThatFits(
+                    start,
+                    copy.file(),
+                    found.restoredLength() > 0 ? found.restoredLength() : file.sealedLength(),
+                    candidates));
   }
 
   private CompletableFuture<Match> firstThatFits(
-      Position start, MeasuredFile copy, long restoredLength, Iterator<Position> candidates) {
+      Position start, MeasuredFile copy, long copiedLength, Iterator<Position> candidates) {
     if (!candidates.hasNext()) {
       return completedFuture(new Match(start, null, true));
     }
     Position old = candidates.next();
-    // Whatever was appended to a restored file is new. A mirror's copy has its original's mark.
-    boolean restored = restoredLength > 0 && old.originalId() != start.originalId();
-    long offset = Math.min(old.offset(), restored ? restoredLength : copy.measurement().length());
+    // Whatever was appended to a copy is new. Only a mirror copies into an open chunk.
+    long length = copy.measurement().length();
+    long offset =
+        Math.min(
+            old.offset(),
+            old.originalId() == start.originalId() ? length : Math.min(length, copiedLength));
     Position position = start.since(old.sinceMillis()).at(offset, copy.measurement().revisions());
     CompletableFuture<Optional<Match>> unverified =
         completedFuture(Optional.of(new Match(position, old, old.complete())));
@@ -180,22 +188,27 @@ final class Adoption {
             match ->
                 match
                     .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> firstThatFits(start, copy, restoredLength, candidates)));
+                    .orElseGet(() -> firstThatFits(start, copy, copiedLength, candidates)));
   }
 
-  /** Moves a position back to where a clone has got appends of its own. */
+  /**
+   * Moves a position back to where a clone differs from what was read. That is where its own
+   * appends begin, or where the original was truncated if it was cloned after that.
+   */
   private CompletableFuture<Position> withinClone(
       Position old, MeasuredFile original, Position position, MeasuredFile copy) {
     Measurement kept = original.measurement();
     long from = Math.max(kept.firstOffset(), copy.measurement().firstOffset());
     return SharedChunks.end(context.session(), old.file(), position.file(), from)
         .thenApply(
-            end ->
-                from < end
-                        && end < position.offset()
-                        && old.isWithin(kept.length(), kept.revisions())
-                    ? position.at(end, copy.measurement().revisions())
-                    : position);
+            end -> {
+              long unchanged = old.unchangedBytes(kept.length(), kept.revisions());
+              long same = Math.min(end, unchanged);
+              boolean isKnown = from < end && (unchanged == old.offset() || end != unchanged);
+              return isKnown && same < position.offset()
+                  ? position.at(same, copy.measurement().revisions())
+                  : position;
+            });
   }
 
   /** Returns no match if the copy lacks the bytes that were read. */

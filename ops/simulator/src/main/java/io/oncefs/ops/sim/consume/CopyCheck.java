@@ -113,8 +113,10 @@ final class CopyCheck {
             .toList();
     Set<Long> offsets = copied.stream().map(Copied::offset).collect(Collectors.toSet());
     // A mirror can have a file under its hidden first name, and lack what the source has trimmed
-    // since the rename. No consumer reads that copy, so none reports the loss.
-    boolean isHiddenCopy = name.isEmpty() && !pipeline.root().isEmpty();
+    // since the rename. No consumer reads that copy, so none reports the loss. The same
+    // holds if a restore has taken the rename back, and the producer trims the file afterwards.
+    boolean isHiddenCopy =
+        name.isEmpty() && (!pipeline.root().isEmpty() || workload.cluster.rollback.hasHappened());
     run.checks().completeUnless(isHiddenCopy && file.firstOffset() > 0, Excuse.INPUT_HIDDEN);
     for (long offset = 0; offset < file.firstOffset() && !isHiddenCopy; offset += size) {
       require(

@@ -93,7 +93,7 @@ public enum Excuse {
   INPUT_HIDDEN(
       Check.CONSUMED_FILE,
       10,
-      "a trimmed copy still has its hidden name; the consumer must ignore its records"),
+      "a trimmed copy or restored file has its hidden name; the consumer must ignore its records"),
   INPUT_NEVER_LISTED(
       Check.CONSUMED_FILE,
       25,

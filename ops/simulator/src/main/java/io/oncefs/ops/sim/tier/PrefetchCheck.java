@@ -1,5 +1,7 @@
 package io.oncefs.ops.sim.tier;
 
+import static java.util.Objects.requireNonNull;
+
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.actor.ActorWorkload.Run;
@@ -37,7 +39,9 @@ final class PrefetchCheck {
   /** Checks a file of one block, which belongs in a bucket and has never been read. */
   void check(FileId file, byte[] content) {
     ChunkInfo first = firstChunk(file);
-    for (int seconds = 0; !first.isInBucket() && seconds < MOVE_SECONDS_MAX; seconds++) {
+    for (int seconds = 0;
+        (!first.isInBucket() || hasReplica(first)) && seconds < MOVE_SECONDS_MAX;
+        seconds++) {
       run.stepFor(SECOND, file + " to move");
       first = firstChunk(file);
     }
@@ -56,6 +60,14 @@ final class PrefetchCheck {
     if (!(reply instanceof ChunkReply.ReadBytes read && read.bytes().equals(Slice.of(content)))) {
       run.anomaly("the read of a prefetched block got " + reply);
     }
+  }
+
+  /** A server ignores a prefetch until it has dropped its replica. */
+  private boolean hasReplica(ChunkInfo chunk) {
+    ChunkDescription description = chunk.description();
+    return client.cluster.servers.stream()
+        .filter(each -> each.isUp() && each.replica(description.chunk()) != null)
+        .anyMatch(each -> requireNonNull(each.replica(description.chunk())).description() != null);
   }
 
   /** Returns the chunk with the file's first byte. */

@@ -180,8 +180,13 @@ final class BatchLog {
 
   private IOException damaged(String name, String problem) {
     return new IOException(
-        "the checkpoint's file %s/%s %s. Restore the whole checkpoint, or use a new checkpointLocation"
-            .formatted(directory, name, problem));
+        "the checkpoint's file "
+            + directory
+            + "/"
+            + name
+            + " "
+            + problem
+            + ". Restore the whole checkpoint, or use a new checkpointLocation");
   }
 
   private long numberOf(String name) throws IOException {

@@ -1,6 +1,5 @@
 package io.oncefs.ops.sim.consume;
 
-
 import io.oncefs.ops.sim.actor.LostAndFound;
 import io.oncefs.ops.sim.coverage.Excuse;
 

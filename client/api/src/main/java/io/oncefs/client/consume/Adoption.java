@@ -48,6 +48,15 @@ final class Adoption {
    */
   private record Match(Position position, @Nullable Position old, boolean whole) {}
 
+  /**
+   * What is known of how a copy was made.
+   *
+   * @param copiedLength no byte after this offset was copied
+   * @param keepsOffsets false if it may be the upload of a trimmed file, whose bytes then begin at
+   *     0
+   */
+  private record Origin(long copiedLength, boolean keepsOffsets) {}
+
   private final InputContext context;
   private final InputRules rules;
   private final CursorSnapshot snapshot;
@@ -156,12 +165,14 @@ final class Adoption {
                 firstThatFits(
                     start,
                     copy.file(),
-                    found.restoredLength() > 0 ? found.restoredLength() : file.sealedLength(),
+                    new Origin(
+                        found.restoredLength() > 0 ? found.restoredLength() : file.sealedLength(),
+                        found.restoredLength() > 0 || source != null || file.firstOffset() > 0),
                     candidates));
   }
 
   private CompletableFuture<Match> firstThatFits(
-      Position start, MeasuredFile copy, long copiedLength, Iterator<Position> candidates) {
+      Position start, MeasuredFile copy, Origin origin, Iterator<Position> candidates) {
     if (!candidates.hasNext()) {
       return completedFuture(new Match(start, null, true));
     }
@@ -171,24 +182,33 @@ final class Adoption {
     long offset =
         Math.min(
             old.offset(),
-            old.originalId() == start.originalId() ? length : Math.min(length, copiedLength));
+            old.originalId() == start.originalId()
+                ? length
+                : Math.min(length, origin.copiedLength()));
     Position position = start.since(old.sinceMillis()).at(offset, copy.measurement().revisions());
+    boolean mayBeShifted =
+        !origin.keepsOffsets() && old.originalId() != start.originalId() && offset > 0;
     CompletableFuture<Optional<Match>> unverified =
-        completedFuture(Optional.of(new Match(position, old, old.complete())));
+        completedFuture(
+            mayBeShifted && offset < old.offset()
+                ? Optional.empty()
+                : Optional.of(new Match(position, old, old.complete())));
     CompletableFuture<Optional<Match>> compared =
         old.key().cluster() != context.cluster()
             ? unverified
             : MeasuredFile.open(context.session(), old.file())
                 .thenCompose(
                     original ->
-                        withinClone(old, original, position, copy)
-                            .thenCompose(within -> compare(old, original, within, copy)));
+                        mayBeShifted && original.measurement().firstOffset() >= offset
+                            ? completedFuture(Optional.empty())
+                            : withinClone(old, original, position, copy)
+                                .thenCompose(within -> compare(old, original, within, copy)));
     return Steps.recover(compared, UNREACHABLE, () -> unverified)
         .thenCompose(
             match ->
                 match
                     .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> firstThatFits(start, copy, copiedLength, candidates)));
+                    .orElseGet(() -> firstThatFits(start, copy, origin, candidates)));
   }
 
   /**

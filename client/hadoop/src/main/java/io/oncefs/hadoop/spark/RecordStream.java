@@ -192,7 +192,7 @@ final class RecordStream implements MicroBatchStream, SupportsTriggerAvailableNo
     if (!hasReportedEnd) {
       hasReportedEnd = true;
       for (String path : reader.incompleteFiles()) {
-        LOG.warn("the last record of {} is incomplete, and is left for a later run", path);
+        LOG.warn("the last record of {} is incomplete, so it was not read", path);
       }
     }
   }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,7 +83,7 @@ class KeyFileTest {
         "%s",
         "\uFEFF%s\r\n",
         "# schl\u00fcssel\r\n\r\n\t %s  # ours\r\n",
-        "logs 2 cut-off\r%s\r",
+        "# \u00c5re\r%s\r",
         "%s\n%<s\n"
       })
   void readsAndChangesAFileAsPeopleSaveIt(String layout) throws IOException {
@@ -117,5 +118,52 @@ class KeyFileTest {
             .getMessage()
             .contains("UTF-8"));
     assertEquals(content.length, Files.size(path()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"logs 2 %s\"",
+        "logs 2 '%s'",
+        "logs 2\n%s",
+        "logs 2 %.20s",
+        "Logs 2 %s",
+        "logs 2 %s,"
+      })
+  void anUnreadableLineIsRefusedByItsNumberButStopsNoRead(String layout) throws IOException {
+    keys().addVersion("logs");
+    DataKey data = keys().generate(LOGS);
+    String text = Files.readString(path()) + "\r\n" + layout.formatted("Q".repeat(43) + "=");
+    Files.writeString(path(), text);
+
+    for (Executable call :
+        List.<Executable>of(
+            () -> keys().newest("logs"),
+            () -> keys().addVersion("logs"),
+            () -> keys().destroy("logs"),
+            () -> keys().generate(LOGS),
+            () -> keys().unwrap(new KeyVersion("logs", 2), data.wrapped()))) {
+      String message = assertThrows(IOException.class, call).getMessage();
+      assertTrue(message.contains("line 3 of ") && !message.contains("QQQ"), message);
+    }
+    assertEquals(text, Files.readString(path()));
+    assertEquals(data.secret(), keys().unwrap(LOGS, data.wrapped()));
+  }
+
+  @Test
+  void twoSecretsForOneVersionBothDecrypt() throws IOException {
+    List<DataKey> made = new ArrayList<>();
+    StringBuilder both = new StringBuilder();
+    for (int host = 0; host < 2; host++) {
+      Files.deleteIfExists(path());
+      keys().addVersion("logs");
+      made.add(keys().generate(LOGS));
+      both.append(Files.readString(path()));
+    }
+    Files.writeString(path(), both);
+
+    for (DataKey each : made) {
+      assertEquals(each.secret(), keys().unwrap(LOGS, each.wrapped()));
+    }
   }
 }

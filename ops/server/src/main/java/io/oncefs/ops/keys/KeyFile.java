@@ -21,15 +21,19 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps keys in a text file, with one line {@code NAME VERSION SECRET} for each version. The secret
@@ -37,20 +41,32 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>Changes are made in place, so the file keeps its owner, its mode and its links, and a crash
  * cannot harm the other lines.
+ *
+ * <p>A line that cannot be parsed may be a damaged key. While there is one, nothing is encrypted
+ * and the file is not changed. The other lines still decrypt, so that a typing error stops no read.
  */
 public final class KeyFile implements KeyProvider {
   private static final int BYTES_MAX = 4 << 20;
   private static final int SECRET_BYTES = 32;
   private static final String WRAP = "AES/KW/NoPadding";
 
-  /** A line may begin with the three bytes of a byte order mark, and end with a comment. */
+  private static final int FINGERPRINT_BYTES = 8;
+  private static final Pattern TEXT_LINE = Pattern.compile("([^\\r\\n]*+)(?:\\r\\n?|\\n|\\z)");
+
+  /**
+   * A line may begin with the three bytes of a byte order mark, and end with a comment. It need not
+   * have a key.
+   */
   private static final Pattern LINE =
       Pattern.compile(
-          "(?m)^(?:\\xEF\\xBB\\xBF)?\\h*+([a-z0-9_-]++)\\h++([1-9][0-9]{0,8})\\h++"
-              + "([A-Za-z0-9+/]{43}=?)\\h*+(?:#.*)?$");
+          "(?s)(?:\\xEF\\xBB\\xBF)?\\h*+(?:([a-z0-9_-]++)\\h++([1-9][0-9]{0,8})\\h++"
+              + "([A-Za-z0-9+/]{43}=?)\\h*+)?(?:#.*)?");
 
   private final String file;
   private final Entropy entropy;
+
+  /** The content that {@link #load} has read; null if the file is read for each call. */
+  private final @Nullable String loaded;
 
   /** One version in the file, with the range of its text. */
   private record Line(int number, String secret, int start, int end) {}
@@ -63,8 +79,40 @@ public final class KeyFile implements KeyProvider {
    * @param file empty if none is configured
    */
   public KeyFile(String file, Entropy entropy) {
+    this(file, entropy, null);
+  }
+
+  private KeyFile(String file, Entropy entropy, @Nullable String loaded) {
     this.file = file;
     this.entropy = entropy;
+    this.loaded = loaded;
+  }
+
+  /** Returns the keys that the file has now. Later changes of the file do not affect them. */
+  public KeyFile load() throws IOException {
+    return new KeyFile(file, entropy, readValid());
+  }
+
+  /** Returns a short digest of all versions of a key. It reveals no secret. */
+  public String fingerprint(String name) throws IOException {
+    String versions =
+        lines(readValid(), name).stream()
+            .map(each -> each.number() + " " + each.secret().replace("=", ""))
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining("\n"));
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(versions.getBytes(ISO_8859_1));
+      return HexFormat.of().formatHex(digest, 0, FINGERPRINT_BYTES);
+    } catch (GeneralSecurityException unsupported) {
+      throw new IllegalStateException("SHA-256 cannot be used", unsupported);
+    }
+  }
+
+  /** Whether the file has a key. An unreadable line is an error only if it may be that key's. */
+  boolean has(String name) throws IOException {
+    String text = read();
+    return !lines(text, name).isEmpty() || (text.contains(name) && newest(name) > 0);
   }
 
   @Override
@@ -74,27 +122,35 @@ public final class KeyFile implements KeyProvider {
 
   @Override
   public DataKey generate(KeyVersion key) throws KeyUnavailable {
+    List<SecretKey> found = secretsOf(key, true);
+    if (found.size() > 1) {
+      throw new KeyUnavailable(key, "it has different secrets in " + location());
+    }
     SecretKey secret = new SecretKeySpec(randomSecret(), "AES");
     try {
       Cipher cipher = Cipher.getInstance(WRAP);
-      cipher.init(Cipher.WRAP_MODE, secretOf(key));
+      cipher.init(Cipher.WRAP_MODE, found.get(0));
       return new DataKey(secret, Base64.getEncoder().encodeToString(cipher.wrap(secret)));
     } catch (GeneralSecurityException unsupported) {
       throw new KeyUnavailable(key, "this JDK cannot wrap keys");
     }
   }
 
+  /** Tries each secret of the version, because two hosts may have made one each. */
   @Override
   public SecretKey unwrap(KeyVersion key, String wrapped) throws KeyUnavailable {
-    try {
-      Cipher cipher = Cipher.getInstance(WRAP);
-      cipher.init(Cipher.DECRYPT_MODE, secretOf(key));
-      byte[] secret = cipher.doFinal(Base64.getDecoder().decode(wrapped));
-      Checks.argument(secret.length == SECRET_BYTES, "wrong length");
-      return new SecretKeySpec(secret, "AES");
-    } catch (GeneralSecurityException | IllegalArgumentException wrong) {
-      throw new KeyUnavailable(key, "its secret in " + file + " is not the one that was used");
+    for (SecretKey each : secretsOf(key, false)) {
+      try {
+        Cipher cipher = Cipher.getInstance(WRAP);
+        cipher.init(Cipher.DECRYPT_MODE, each);
+        byte[] secret = cipher.doFinal(Base64.getDecoder().decode(wrapped));
+        Checks.argument(secret.length == SECRET_BYTES, "wrong length");
+        return new SecretKeySpec(secret, "AES");
+      } catch (GeneralSecurityException | IllegalArgumentException wrong) {
+        // Key wrap authenticates its result, so a wrong secret always ends here.
+      }
     }
+    throw new KeyUnavailable(key, "its secret in " + file + " is not the one that was used");
   }
 
   private byte[] randomSecret() {
@@ -105,30 +161,60 @@ public final class KeyFile implements KeyProvider {
     return bytes.array();
   }
 
-  private SecretKey secretOf(KeyVersion key) throws KeyUnavailable {
+  /** Returns at least one secret. */
+  private List<SecretKey> secretsOf(KeyVersion key, boolean encrypts) throws KeyUnavailable {
     List<SecretKey> found;
     try {
+      String text = read();
       found =
-          lines(read(), key.name()).stream()
+          lines(text, key.name()).stream()
               .filter(each -> each.number() == key.number())
               .<SecretKey>map(
                   each -> new SecretKeySpec(Base64.getDecoder().decode(each.secret()), "AES"))
               .distinct()
               .toList();
+      if (encrypts || found.isEmpty()) {
+        requireValid(text, file);
+      }
     } catch (IOException unreadable) {
       throw new KeyUnavailable(key, String.valueOf(unreadable.getMessage()));
     }
-    if (found.size() != 1) {
-      throw new KeyUnavailable(
-          key,
-          (found.isEmpty() ? "there is no valid line for it in " : "it has different secrets in ")
-              + location());
+    if (found.isEmpty()) {
+      throw new KeyUnavailable(key, "there is no valid line for it in " + location());
     }
-    return found.get(0);
+    return found;
+  }
+
+  private String readValid() throws IOException {
+    String text = read();
+    requireValid(text, file);
+    return text;
+  }
+
+  /** Names the first line that cannot be parsed, without repeating it. */
+  private static void requireValid(String text, String subject) throws IOException {
+    if (text.indexOf(0) >= 0) {
+      throw new IOException(subject + " is not a text file in UTF-8");
+    }
+    Matcher line = TEXT_LINE.matcher(text);
+    for (int number = 1; line.find(); number++) {
+      if (!LINE.matcher(line.group(1)).matches()) {
+        throw new IOException(
+            "line "
+                + number
+                + " of "
+                + subject
+                + " does not have the form NAME VERSION SECRET; a secret has 44 characters,"
+                + " without quotes or line breaks, and a comment begins with #");
+      }
+    }
   }
 
   /** Returns one character for each byte. A missing file is empty. */
   private String read() throws IOException {
+    if (loaded != null) {
+      return loaded;
+    }
     if (file.isEmpty()) {
       return "";
     }
@@ -151,8 +237,9 @@ public final class KeyFile implements KeyProvider {
 
   private static List<Line> lines(String text, String name) {
     List<Line> lines = new ArrayList<>();
-    for (Matcher line = LINE.matcher(text); line.find(); ) {
-      if (line.group(1).equals(name)) {
+    Matcher line = LINE.matcher(text);
+    for (Matcher each = TEXT_LINE.matcher(text); each.find(); ) {
+      if (line.region(each.start(), each.end(1)).matches() && name.equals(line.group(1))) {
         lines.add(
             new Line(Integer.parseInt(line.group(2)), line.group(3), line.start(1), line.end()));
       }
@@ -162,7 +249,7 @@ public final class KeyFile implements KeyProvider {
 
   @Override
   public int newest(String name) throws IOException {
-    return newest(read(), name);
+    return newest(readValid(), name);
   }
 
   private static int newest(String text, String name) {
@@ -173,9 +260,7 @@ public final class KeyFile implements KeyProvider {
   public void addVersion(String name) throws IOException {
     edit(
         (channel, text) -> {
-          if (text.indexOf(0) >= 0) {
-            throw new IOException("it is not a text file in UTF-8");
-          }
+          requireValid(text, "it");
           String line =
               name
                   + " "

@@ -19,8 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** An object store on loopback with one bucket, which can be made to fail. */
 final class FakeS3 implements AutoCloseable {
@@ -54,6 +56,9 @@ final class FakeS3 implements AutoCloseable {
    * The XML of the bucket's settings, by the name of their query. Reading an empty one is denied.
    */
   final Map<String, String> settings = new ConcurrentHashMap<>();
+
+  /** Is asked once for each request, and may delay it. */
+  volatile BooleanSupplier isBusy = () -> false;
 
   volatile Mode mode = Mode.WORKING;
   volatile Predicate<String> isValidKey = KEY_ID::equals;
@@ -95,7 +100,9 @@ final class FakeS3 implements AutoCloseable {
       String[] path = call.getRequestURI().getPath().split("/", 3);
       String method = call.getRequestMethod();
       String authorization = call.getRequestHeaders().getFirst("Authorization");
-      if (now == Mode.PLAIN_404) {
+      if (isBusy.getAsBoolean()) {
+        refuse(call, 503, "SlowDown", "");
+      } else if (now == Mode.PLAIN_404) {
         send(call, 404, "404 page not found".getBytes(UTF_8));
       } else if (now == Mode.WEB_PAGE) {
         call.getResponseHeaders().add("Content-Type", "text/html; charset=utf-8");
@@ -112,6 +119,11 @@ final class FakeS3 implements AutoCloseable {
         refuse(call, 403, "InvalidObjectState", "");
       } else if (method.equals("DELETE") && locked.contains(path[2])) {
         refuse(call, 403, "AccessDenied", "");
+      } else if (method.equals("PUT")
+          && !Md5Utils.md5AsBase64(withoutChunkSignatures(body))
+              .equals(call.getRequestHeaders().getFirst("Content-MD5"))) {
+        // Amazon requires the header in a bucket with Object Lock.
+        refuse(call, 400, "InvalidRequest", "");
       } else if (method.equals("PUT")) {
         objects.put(path[2], withoutChunkSignatures(body));
         send(call, 200, new byte[0]);

@@ -2,6 +2,7 @@ package io.oncefs.ops.bucket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -102,6 +103,26 @@ class RoleCredentialsTest {
     assertEquals(
         "it cannot get web_identity credentials: HTTP 403 AccessDenied",
         assertThrows(IOException.class, () -> keyOf("web_identity")).getMessage());
+  }
+
+  @Test
+  void aRevokedRoleIsReportedWithinMinutesWhileItsCredentialsStillWork() throws IOException {
+    TierAccess access =
+        access(issuer.section("archive", "web_identity", directory.resolve("token")));
+    String first = keyOf("web_identity");
+    issuer.down = true;
+    millis.addAndGet(Duration.ofMinutes(6).toMillis());
+
+    assertEquals(first, keyOf("web_identity"));
+    String message =
+        assertThrows(IOException.class, () -> connections.requireRenewable(TIER, access))
+            .getMessage();
+    assertTrue(message.contains("HTTP 403 AccessDenied; the present ones expire at"), message);
+
+    issuer.down = false;
+    millis.addAndGet(1_000);
+    assertNotEquals(first, keyOf("web_identity"));
+    connections.requireRenewable(TIER, access);
   }
 
   @ParameterizedTest

@@ -16,12 +16,14 @@ import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.tier.Tier;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,6 +109,37 @@ class S3BucketClientTest {
           amazon.utilities().getUrl(request -> request.bucket("cold").key("key")).toString());
     } finally {
       System.clearProperty("aws.endpointUrl");
+    }
+  }
+
+  /** The SDK treats these properties like the variable http_proxy. */
+  @Test
+  void onlyTheCredentialsFileNamesAProxy() throws IOException {
+    try (FakeS3 proxy = new FakeS3();
+        S3BucketClient fresh = client(Duration.ofMinutes(1))) {
+      Map<String, String> properties =
+          Map.of(
+              "http.proxyHost",
+              "127.0.0.1",
+              "http.proxyPort",
+              "" + URI.create(proxy.endpoint()).getPort(),
+              "http.nonProxyHosts",
+              "");
+      properties.forEach(System::setProperty);
+      try {
+        assertEquals(BYTES, fresh.get(tier, "key", 0, 10));
+      } finally {
+        properties.keySet().forEach(System::clearProperty);
+      }
+
+      String keys = Files.readString(credentials);
+      Files.writeString(
+          credentials, keys + "proxy = " + proxy.endpoint().replace("//", "//user:p%40ss@"));
+      fresh.put(tier, "proxied", BucketClient.Content.of(BYTES));
+      assertEquals(Set.of("p/proxied"), proxy.objects.keySet());
+
+      Files.writeString(credentials, keys + "proxy = user:secret@host");
+      assertTrue(failureOfGet().endsWith("proxy has the form http://[USER:PASSWORD@]HOST:PORT"));
     }
   }
 

@@ -21,7 +21,10 @@ import software.amazon.awssdk.services.s3.model.ObjectLockConfiguration;
 import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
 import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
 
-/** Finds the settings of a bucket that keep a tier from freeing, keeping or reading its objects. */
+/**
+ * Finds the settings of a bucket that keep a tier or an archive from freeing, keeping or reading
+ * its objects.
+ */
 final class BucketSettings {
   /** The storage classes whose objects must be restored before they can be read. */
   private static final Set<TransitionStorageClass> ARCHIVES =
@@ -29,10 +32,39 @@ final class BucketSettings {
 
   private final S3Client client;
   private final Tier tier;
+  private final Use use;
   private final AwsRequestOverrideConfiguration options;
   private final List<String> unreadable = new ArrayList<>();
 
-  BucketSettings(S3Client client, Tier tier, AwsRequestOverrideConfiguration options) {
+  /** What the bucket holds below the prefix. */
+  enum Use {
+    /** The keys begin with the cluster's id. */
+    TIER(
+        "[0-9a-f/-]*",
+        "chunks",
+        " expires the tier's objects, which loses data",
+        " archives the tier's objects, and their files then cannot be read"),
+    ARCHIVE(
+        ".*",
+        "objects",
+        " expires the archive's objects, which a restore needs",
+        " moves the archive's objects to a storage class that a restore cannot read");
+
+    private final String keyStart;
+    private final String contents;
+    private final String expiration;
+    private final String transition;
+
+    Use(String keyStart, String contents, String expiration, String transition) {
+      this.keyStart = keyStart;
+      this.contents = contents;
+      this.expiration = expiration;
+      this.transition = transition;
+    }
+  }
+
+  BucketSettings(S3Client client, Tier tier, Use use, AwsRequestOverrideConfiguration options) {
+    this.use = use;
     this.client = client;
     this.tier = tier;
     this.options = options;
@@ -48,23 +80,27 @@ final class BucketSettings {
               + "'";
       LifecycleExpiration expiration = each.expiration();
       if (expiration != null && (expiration.days() != null || expiration.date() != null)) {
-        warnings.add(rule + " expires the tier's objects, which loses data");
+        warnings.add(rule + use.expiration);
       }
       if (each.transitions().stream()
           .map(transition -> transition.storageClass())
           .anyMatch(to -> to != null && ARCHIVES.contains(to))) {
-        warnings.add(rule + " archives the tier's objects, and their files then cannot be read");
+        warnings.add(rule + use.transition);
       }
     }
     if (read("versioning", this::isVersioned, false)
         && rules.stream().allMatch(each -> each.noncurrentVersionExpiration() == null)) {
       warnings.add(
-          "the bucket has versioning, so deleted chunks keep their space; add a lifecycle rule that"
+          "the bucket has versioning, so deleted "
+              + use.contents
+              + " keep their space; add a lifecycle rule that"
               + " expires noncurrent versions");
     }
     if (read("object lock", this::isLocked, false)) {
       warnings.add(
-          "the bucket has object lock, so deleted chunks keep their space while they are locked");
+          "the bucket has object lock, so deleted "
+              + use.contents
+              + " keep their space while they are locked");
     }
     if (!unreadable.isEmpty()) {
       warnings.add(
@@ -132,8 +168,8 @@ final class BucketSettings {
     if (prefix == null || tier.prefix().startsWith(prefix)) {
       return true;
     }
-    // Below the tier's prefix, keys begin with the cluster's id.
+
     return prefix.startsWith(tier.prefix())
-        && prefix.substring(tier.prefix().length()).matches("[0-9a-f/-]*");
+        && prefix.substring(tier.prefix().length()).matches(use.keyStart);
   }
 }

@@ -19,6 +19,7 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -33,9 +34,12 @@ final class Connections implements AutoCloseable {
 
   private final Duration timeout;
   private final Clock clock;
-  private final Map<List<X509Certificate>, SdkHttpClient> pools = new HashMap<>();
+  private final Map<Transport, SdkHttpClient> pools = new HashMap<>();
   private final Map<List<?>, S3Client> clients = new HashMap<>();
   private final Map<List<?>, RoleCredentials> roles = new HashMap<>();
+
+  /** The trusted CAs and the proxy of a connection. Each is empty for the default. */
+  private record Transport(List<X509Certificate> authorities, String proxy) {}
 
   Connections(Duration timeout, Clock clock) {
     this.timeout = timeout;
@@ -44,30 +48,36 @@ final class Connections implements AutoCloseable {
 
   AwsCredentials credentials(Tier tier, TierAccess access) throws IOException {
     TierAccess.Role role = access.role();
-    if (role == null) {
-      return Objects.requireNonNull(access.keys());
+    return role == null ? Objects.requireNonNull(access.keys()) : source(tier, access, role).get();
+  }
+
+  /** Fails if the credentials are those of a role, and their renewals keep failing. */
+  void requireRenewable(Tier tier, TierAccess access) throws IOException {
+    TierAccess.Role role = access.role();
+    if (role != null) {
+      source(tier, access, role).requireRenewable();
     }
+  }
+
+  private RoleCredentials source(Tier tier, TierAccess access, TierAccess.Role role)
+      throws IOException {
     // Amazon's own services keep their public certificates.
-    List<X509Certificate> authorities = role.endpoint().isEmpty() ? List.of() : authorities(access);
-    RoleCredentials source;
+    Transport transport =
+        new Transport(role.endpoint().isEmpty() ? List.of() : authorities(access), access.proxy());
     synchronized (this) {
-      source =
-          roles.computeIfAbsent(
-              List.of(role, tier.region(), authorities),
-              key ->
-                  new RoleCredentials(
-                      role, tier.region(), () -> pool(authorities), timeout, clock));
+      return roles.computeIfAbsent(
+          List.of(role, tier.region(), transport),
+          key -> new RoleCredentials(role, tier.region(), () -> pool(transport), timeout, clock));
     }
-    return source.get();
   }
 
   S3Client client(Tier tier, TierAccess access) throws IOException {
-    List<X509Certificate> authorities = authorities(access);
+    Transport transport = new Transport(authorities(access), access.proxy());
     boolean pathStyle = Objects.requireNonNullElse(access.pathStyle(), !tier.endpoint().isEmpty());
     synchronized (this) {
       return clients.computeIfAbsent(
-          List.of(tier.endpoint(), tier.region(), pathStyle, authorities),
-          key -> newClient(tier, pathStyle, authorities));
+          List.of(tier.endpoint(), tier.region(), pathStyle, transport),
+          key -> newClient(tier, pathStyle, transport));
     }
   }
 
@@ -81,7 +91,7 @@ final class Connections implements AutoCloseable {
    * Creates a client that reads no profile, asks no metadata service, and takes no endpoint from
    * the environment.
    */
-  private S3Client newClient(Tier tier, boolean pathStyle, List<X509Certificate> authorities) {
+  private S3Client newClient(Tier tier, boolean pathStyle, Transport transport) {
     return S3Client.builder()
         .region(Region.of(tier.region()))
         .endpointOverride(endpointOf(tier))
@@ -90,8 +100,9 @@ final class Connections implements AutoCloseable {
         .dualstackEnabled(false)
         .defaultsMode(DefaultsMode.STANDARD)
         .credentialsProvider(AnonymousCredentialsProvider.create())
-        .httpClientBuilder(httpBuilder(authorities))
-        // Other stores reject the checksums that the SDK sends by default. An image has its own.
+        .httpClientBuilder(httpBuilder(transport))
+        // Other stores reject the checksums that the SDK sends by default. Uploads have
+        // Content-MD5.
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
         .overrideConfiguration(
@@ -107,13 +118,32 @@ final class Connections implements AutoCloseable {
   }
 
   /** Returns the connections to token services. */
-  private synchronized SdkHttpClient pool(List<X509Certificate> authorities) {
-    return pools.computeIfAbsent(authorities, key -> httpBuilder(authorities).build());
+  private synchronized SdkHttpClient pool(Transport transport) {
+    return pools.computeIfAbsent(transport, key -> httpBuilder(transport).build());
   }
 
-  private Apache5HttpClient.Builder httpBuilder(List<X509Certificate> authorities) {
+  /** By default, the SDK would use {@code http_proxy} and the JVM's proxy settings. */
+  private static ProxyConfiguration proxyOf(String proxy) {
+    ProxyConfiguration.Builder builder =
+        ProxyConfiguration.builder()
+            .useEnvironmentVariableValues(false)
+            .useSystemPropertyValues(false);
+    if (!proxy.isEmpty()) {
+      URI url = URI.create(proxy);
+      builder.endpoint(URI.create("http://" + url.getHost() + ":" + url.getPort()));
+      if (url.getUserInfo() != null) {
+        String[] login = url.getUserInfo().split(":", 2);
+        builder.username(login[0]).password(login[1]);
+      }
+    }
+    return builder.build();
+  }
+
+  private Apache5HttpClient.Builder httpBuilder(Transport transport) {
+    List<X509Certificate> authorities = transport.authorities();
     Apache5HttpClient.Builder builder =
         Apache5HttpClient.builder()
+            .proxyConfiguration(proxyOf(transport.proxy()))
             .connectionTimeout(CONNECT_TIMEOUT)
             .socketTimeout(timeout.multipliedBy(3));
     return authorities.isEmpty()

@@ -1,7 +1,10 @@
 package io.oncefs.ops.bucket;
 
+import io.oncefs.common.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -30,7 +33,7 @@ final class CredentialsFile {
 
   private static final Pattern USED_LINE =
       Pattern.compile(
-          "(?i)(?:export\\s+)?(aws_(?:access_key_id|secret_access_key|session_token)|credential_source|credential_endpoint|(?:aws_)?(?:role_arn|web_identity_token_file|ca_bundle)|addressing_style)\\s*=(.*)");
+          "(?i)(?:export\\s+)?(aws_(?:access_key_id|secret_access_key|session_token)|credential_source|credential_endpoint|(?:aws_)?(?:role_arn|web_identity_token_file|ca_bundle)|addressing_style|proxy)\\s*=(.*)");
 
   private CredentialsFile() {}
 
@@ -52,11 +55,27 @@ final class CredentialsFile {
           case "virtual" -> false;
           default -> throw invalid.apply("addressing_style must be path or virtual");
         };
+    String proxy = property.apply("proxy");
+    if (!proxy.isEmpty() && !isProxy(proxy)) {
+      throw invalid.apply("proxy has the form http://[USER:PASSWORD@]HOST:PORT");
+    }
     return new TierAccess(
         role == null ? keysOf(property, file, tier) : null,
         role,
         besideFile(file, property.apply("ca_bundle")),
-        pathStyle);
+        pathStyle,
+        proxy);
+  }
+
+  private static boolean isProxy(String text) {
+    try {
+      URI url = new URI(text);
+      return text.matches("http://([^/@:]+:[^/@]*@)?[^/@]+:[0-9]+/?")
+          && url.getPort() > 0
+          && url.getPort() <= HostPort.PORT_MAX;
+    } catch (URISyntaxException malformed) {
+      return false;
+    }
   }
 
   private static String besideFile(String file, String path) {

@@ -43,6 +43,12 @@ final class RoleCredentials {
   /** A metadata service offers new credentials at least five minutes before the old ones expire. */
   private static final Duration LIFETIME_MIN = Duration.ofMinutes(5);
 
+  /** Renewing this often shows within minutes that a role has been revoked. */
+  private static final Duration RENEWAL_PERIOD_MAX = Duration.ofMinutes(5);
+
+  /** Renewals may fail for this long before that is reported. */
+  private static final Duration FAILURE_GRACE = Duration.ofMinutes(1);
+
   private static final long RETRY_MILLIS = 1_000;
 
   private final TierAccess.Role role;
@@ -52,7 +58,7 @@ final class RoleCredentials {
   private final Clock clock;
   private final ReentrantLock renewal = new ReentrantLock();
   private volatile @Nullable Lease lease;
-  private @Nullable IOException failure;
+  private volatile @Nullable IOException failure;
   private long retryMillis;
 
   private record Lease(AwsCredentials credentials, long renewMillis, long expiresMillis) {}
@@ -85,6 +91,22 @@ final class RoleCredentials {
       return renew();
     } finally {
       renewal.unlock();
+    }
+  }
+
+  /**
+   * Fails if the last renewal has failed and is overdue, even if the credentials are still valid.
+   */
+  void requireRenewable() throws IOException {
+    IOException failed = failure;
+    Lease current = lease;
+    if (failed != null
+        && current != null
+        && clock.wallMillis() >= current.renewMillis() + FAILURE_GRACE.toMillis()) {
+      throw new IOException(
+          failed.getMessage()
+              + "; the present ones expire at "
+              + Instant.ofEpochMilli(current.expiresMillis()));
     }
   }
 
@@ -125,7 +147,8 @@ final class RoleCredentials {
           };
       long expires =
           fresh.expirationTime().map(Instant::toEpochMilli).orElse(now + LIFETIME_MIN.toMillis());
-      return new Lease(fresh, now + (expires - now) / 2, expires);
+      return new Lease(
+          fresh, now + Math.min((expires - now) / 2, RENEWAL_PERIOD_MAX.toMillis()), expires);
     } catch (SdkException
         | UncheckedIOException
         | IllegalArgumentException

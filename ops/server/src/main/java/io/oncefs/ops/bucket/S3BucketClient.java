@@ -14,7 +14,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -44,6 +47,8 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
   private static final Set<String> WRONG_CREDENTIALS =
       Set.of("InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken");
 
+  private static final Set<Integer> BUSY_STATUSES = Set.of(429, 500, 502, 503, 504);
+
   /** An upload may be as slow as this, or as its share of the bandwidth limit. */
   private static final long UPLOAD_BYTES_PER_SECOND_MIN = 512 << 10;
 
@@ -53,6 +58,15 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
   private final Duration timeout;
   private final RateLimiter limiter;
   private final Connections connections;
+
+  /** Thrown if the store's answer means that the same call may succeed later. */
+  public static final class Busy extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public Busy(String message) {
+      super(message);
+    }
+  }
 
   public S3BucketClient(TierSettings settings) {
     this(settings, Duration.ofSeconds(10));
@@ -77,6 +91,7 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
                 UPLOAD_BYTES_PER_SECOND_MIN, settings.bytesPerSecond() / UPLOADS_SHARING_LIMIT));
     AwsRequestOverrideConfiguration options =
         options(tier, timeout.plusSeconds(content.length() / bytesPerSecond));
+    String checksum = md5Of(content);
     AtomicReference<@Nullable IOException> unreadable = new AtomicReference<>();
     RequestBody body =
         RequestBody.fromContentProvider(
@@ -90,6 +105,7 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
                   request
                       .bucket(tier.bucket())
                       .key(tier.prefix() + key)
+                      .contentMD5(checksum)
                       .overrideConfiguration(options),
               body);
     } catch (SdkException
@@ -98,6 +114,26 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
         | IllegalArgumentException failed) {
       throw Objects.requireNonNullElseGet(unreadable.get(), () -> failure("an upload", failed));
     }
+  }
+
+  /**
+   * Returns the header Content-MD5, without which Amazon refuses an upload to a bucket with Object
+   * Lock. It costs a second pass over the content, but every store accepts it, unlike a trailing
+   * checksum.
+   */
+  private static String md5Of(Content content) throws IOException {
+    MessageDigest digest;
+    try {
+      digest = MessageDigest.getInstance("MD5");
+    } catch (NoSuchAlgorithmException missing) {
+      throw new IOException("an upload needs MD5, which this JDK lacks", missing);
+    }
+    for (long offset = 0; offset < content.length(); ) {
+      Slice piece = content.read(offset);
+      digest.update(piece.buffer());
+      offset += piece.length();
+    }
+    return Base64.getEncoder().encodeToString(digest.digest());
   }
 
   @Override
@@ -160,6 +196,8 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
   @Override
   public List<Entry> list(Tier tier, String prefix, String startAfter, int max) throws IOException {
     AwsRequestOverrideConfiguration options = options(tier, timeout);
+    // Health is checked with listings, and no read needs one. So they report a revoked role early.
+    connections.requireRenewable(tier, access(tier));
     try {
       // A store may return an empty page that is not the last one.
       for (ListObjectsV2Response page :
@@ -231,7 +269,16 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
 
   @Override
   public List<String> inspect(Tier tier) throws IOException {
-    return new BucketSettings(client(tier), tier, options(tier, timeout)).warnings();
+    return inspect(tier, BucketSettings.Use.TIER);
+  }
+
+  private List<String> inspect(Tier tier, BucketSettings.Use use) throws IOException {
+    return new BucketSettings(client(tier), tier, use, options(tier, timeout)).warnings();
+  }
+
+  /** Like {@link #inspect(Tier)}, for a prefix that holds the masters' archive. */
+  public List<String> inspectArchive(Tier bucket) throws IOException {
+    return inspect(bucket, BucketSettings.Use.ARCHIVE);
   }
 
   @Override
@@ -298,8 +345,10 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
             case "PermanentRedirect", "AuthorizationHeaderMalformed" -> ": the region may be wrong";
             default -> WRONG_CREDENTIALS.contains(code) ? ": the credentials are wrong" : "";
           };
-      return new IOException(
-          call + " got HTTP " + (refused.statusCode() + " " + code).strip() + meaning);
+      String message = call + " got HTTP " + (refused.statusCode() + " " + code).strip() + meaning;
+      return BUSY_STATUSES.contains(refused.statusCode())
+          ? new Busy(message)
+          : new IOException(message);
     } else if (cause instanceof ApiCallAttemptTimeoutException
         || cause instanceof ApiCallTimeoutException) {
       return new IOException(call + " timed out");

@@ -10,12 +10,14 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
  * @param role null if there are keys
  * @param caFile the CAs of the store's certificate; empty for those that the JDK trusts
  * @param pathStyle whether the bucket is named in the path; null for the endpoint's default
+ * @param proxy the URL of an HTTP proxy; empty for direct connections
  */
 record TierAccess(
     @Nullable AwsCredentials keys,
     @Nullable Role role,
     String caFile,
-    @Nullable Boolean pathStyle) {
+    @Nullable Boolean pathStyle,
+    String proxy) {
   /** The services that issue temporary credentials. */
   enum Source {
     WEB_IDENTITY,

@@ -1,6 +1,7 @@
 package io.oncefs.master.archive;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -11,13 +12,14 @@ import java.util.stream.IntStream;
  */
 final class ArchiveAudit {
   private final ArchiveStore store;
-  private final long history;
+  private final ArchiveNames.Snapshot snapshot;
+  private final List<ArchiveNames.Piece> pieces = new ArrayList<>();
   private String after;
   private long reached;
 
   ArchiveAudit(ArchiveStore store, ArchiveNames.Snapshot snapshot) {
     this.store = store;
-    this.history = snapshot.history();
+    this.snapshot = snapshot;
     this.after = snapshot.beforePieces();
     this.reached = snapshot.index();
   }
@@ -29,6 +31,15 @@ final class ArchiveAudit {
         .containsAll(IntStream.range(0, parts).mapToObj(snapshot::part).toList());
   }
 
+  ArchiveNames.Snapshot snapshot() {
+    return snapshot;
+  }
+
+  /** Returns the pieces that a restore would read. */
+  List<ArchiveNames.Piece> pieces() {
+    return pieces;
+  }
+
   long reached() {
     return reached;
   }
@@ -38,10 +49,13 @@ final class ArchiveAudit {
     List<String> page = store.list(ArchiveNames.PIECES, after);
     for (String each : page) {
       ArchiveNames.Piece piece = ArchiveNames.Piece.parse(each);
-      if (piece != null && (piece.history() != history || piece.first() > reached + 1)) {
+      if (piece != null && (piece.history() != snapshot.history() || piece.first() > reached + 1)) {
         return true;
       }
-      reached = piece == null ? reached : Math.max(reached, piece.last());
+      if (piece != null && piece.last() > reached) {
+        pieces.add(piece);
+        reached = piece.last();
+      }
       after = each;
     }
     return page.isEmpty();

@@ -89,6 +89,18 @@ final class ArchiveNames {
     return snapshots;
   }
 
+  /** Lists the pieces of a snapshot's history that have later entries, by their first entry. */
+  static List<Piece> piecesAfter(ArchiveStore store, Snapshot snapshot) throws IOException {
+    return listAll(store, PIECES, snapshot.beforePieces()).stream()
+        .map(Piece::parse)
+        .filter(
+            each ->
+                each != null
+                    && each.history() == snapshot.history()
+                    && each.last() > snapshot.index())
+        .toList();
+  }
+
   static List<String> listAll(ArchiveStore store, String directory, String after)
       throws IOException {
     List<String> names = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the newest state that an archive can give. It changes nothing there. */
@@ -92,6 +93,7 @@ public final class ArchiveReader {
                 + "; use the version of OnceFS that wrote it");
       }
       target.begin();
+      store.prefetch(IntStream.range(0, manifest.parts()).mapToObj(snapshot::part).toList());
       for (int part = 0; part < manifest.parts(); part++) {
         target.load(ArchiveFormat.readPart(store, snapshot.part(part)));
       }
@@ -106,11 +108,8 @@ public final class ArchiveReader {
       throws IOException {
     AppliedPosition at = new AppliedPosition(manifest.term(), snapshot.index());
     long wallMillis = manifest.wallMillis();
-    List<Piece> pieces =
-        ArchiveNames.listAll(store, ArchiveNames.PIECES, snapshot.beforePieces()).stream()
-            .map(Piece::parse)
-            .filter(each -> each != null && each.history() == snapshot.history())
-            .toList();
+    List<Piece> pieces = ArchiveNames.piecesAfter(store, snapshot);
+    store.prefetch(pieces.stream().map(Piece::name).toList());
     long damagedTo = -1;
     for (Piece piece : pieces) {
       if (piece.first() > at.index() + 1) {

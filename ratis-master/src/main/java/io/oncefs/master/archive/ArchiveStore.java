@@ -29,6 +29,27 @@ public interface ArchiveStore extends AutoCloseable {
   /** Deletes an object, if it exists. */
   void delete(String name) throws IOException;
 
+  /**
+   * Reads the key again. Until the next call, only that key is used.
+   *
+   * @return a fingerprint that changes with the key; empty if the store needs no key
+   * @throws IOException if the key is missing or unreadable
+   */
+  default String loadKey() throws IOException {
+    return "";
+  }
+
+  /**
+   * Announces that the next calls of {@link #get} are for these objects, in this order. Some may be
+   * left out.
+   */
+  default void prefetch(List<String> names) {}
+
+  /** Returns a warning for each setting of the store that may harm an archive. */
+  default List<String> inspect() throws IOException {
+    return List.of();
+  }
+
   /** Names the place for a message. */
   String location();
 

@@ -10,25 +10,33 @@ import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the archive during one period of leadership. Two leaders may overlap, because both store
- * only applied entries.
+ * Writes the archive during one period of leadership, with one key. Two leaders may overlap,
+ * because both store only applied entries.
  *
  * <p>It stores a <em>run</em> of consecutive pieces. The run can be restored once it is
  * <em>linked</em>: a snapshot and earlier pieces reach its first entry. An audit shows that, or
  * else the run starts again where the archive ends. If the log no longer has that entry, the run
  * starts after a new snapshot.
+ *
+ * <p>It writes nothing until its key has read the {@link ArchiveHead}. An audit only lists names,
+ * so the first one is followed by a <em>verification</em>, which reads every object. That is
+ * repeated daily. A new snapshot replaces whatever is damaged.
  */
 final class ArchiveTerm implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveTerm.class);
 
   /** A new leader repeats this many entries, which its predecessor may not have stored. */
   private static final int OVERLAP_ENTRIES = 1_000;
+
+  /** With more pieces than this, a new snapshot is the quicker way to link the first run. */
+  private static final int FIRST_VERIFICATION_PIECES_MAX = 300;
 
   private static final int PIECE_BYTES = 4 << 20;
 
@@ -59,14 +67,30 @@ final class ArchiveTerm implements AutoCloseable {
   /** The value of {@link #next} when the audit began. */
   private long auditedTo;
 
+  private @Nullable ArchiveVerification verification;
+  private long verificationDueNanos;
+  private long verifiedMillis;
+  private List<String> warnings = List.of();
+
+  /** The number of pieces after the newest snapshot. */
+  private int pieces;
+
   private @Nullable Manifest newest;
   private boolean needsSnapshot;
   private boolean superseded;
   private @Nullable SnapshotUpload upload;
   private boolean closed;
 
+  /**
+   * @param archivedNanos when no entry was missing from the archive for the last time
+   */
   ArchiveTerm(
-      ArchiveSettings settings, Host host, CommandLog log, TableStore tables, long history) {
+      ArchiveSettings settings,
+      Host host,
+      CommandLog log,
+      TableStore tables,
+      long history,
+      long archivedNanos) {
     this.settings = settings;
     this.store = settings.store();
     this.host = host;
@@ -75,8 +99,9 @@ final class ArchiveTerm implements AutoCloseable {
     this.history = history;
     this.pruner = new ArchivePruner(store);
     long now = host.clock().nanos();
-    this.caughtUpNanos = now;
-    this.archivedNanos = now;
+    this.caughtUpNanos = archivedNanos;
+    this.archivedNanos = archivedNanos;
+    this.verificationDueNanos = now;
     this.pieceDueNanos = now;
     this.auditDueNanos = now;
   }
@@ -89,6 +114,15 @@ final class ArchiveTerm implements AutoCloseable {
   /** Returns when no entry was missing from the archive for the last time. */
   long archivedNanos() {
     return archivedNanos;
+  }
+
+  /** Returns the wall time at which the last verification ended, or 0. */
+  long verifiedMillis() {
+    return verifiedMillis;
+  }
+
+  List<String> warnings() {
+    return warnings;
   }
 
   /** Whether the archive has a later history, which a restore would use instead of this one. */
@@ -105,6 +139,7 @@ final class ArchiveTerm implements AutoCloseable {
   boolean step(int level) throws IOException {
     long now = host.clock().nanos();
     if (next < 0) {
+      var unused = ArchiveHead.read(store);
       beginAudit(now);
     }
     boolean behind = now - pieceDueNanos >= 0 && storePiece(now);
@@ -115,13 +150,15 @@ final class ArchiveTerm implements AutoCloseable {
       continueAudit(audit);
     } else if (needsSnapshot || isOutdated(level)) {
       beginSnapshot();
+    } else if (verification != null) {
+      continueVerification(verification);
     } else if (now - auditDueNanos >= 0) {
       beginAudit(now);
     } else {
       pruner.step();
     }
     advance();
-    return behind || upload != null || audit != null || !pruner.isIdle();
+    return behind || upload != null || audit != null || verification != null || !pruner.isIdle();
   }
 
   private void advance() {
@@ -134,7 +171,9 @@ final class ArchiveTerm implements AutoCloseable {
   private boolean isOutdated(int level) {
     return newest != null
         && (newest.level() < level
-            || host.clock().wallMillis() - newest.wallMillis() >= settings.snapshotMillis());
+            || pieces >= settings.piecesMax()
+            || (pieces > 0
+                && host.clock().wallMillis() - newest.wallMillis() >= settings.snapshotMillis()));
   }
 
   /** Returns whether further entries wait. */
@@ -159,6 +198,7 @@ final class ArchiveTerm implements AutoCloseable {
       store.put(
           piece.name(), ArchiveFormat.write(piece, new ArchiveFormat.Entries(wallMillis, entries)));
       next = piece.last() + 1;
+      pieces++;
     }
     if (next <= applied) {
       return true;
@@ -173,6 +213,7 @@ final class ArchiveTerm implements AutoCloseable {
     linked = false;
     next = applied + 1;
     audit = null;
+    verification = null;
     needsSnapshot = true;
     if (upload != null) {
       pruner.delete(upload.storedParts());
@@ -180,14 +221,11 @@ final class ArchiveTerm implements AutoCloseable {
     }
   }
 
-  /**
-   * Reading the newest manifest also shows that this master has the archive's key, before it writes
-   * anything.
-   */
   private void beginAudit(long now) throws IOException {
     List<Snapshot> all = ArchiveNames.snapshots(store);
     superseded = all.stream().anyMatch(each -> each.history() > history);
     Snapshot base = all.stream().filter(each -> each.history() == history).findFirst().orElse(null);
+    inspect();
     newest = base == null ? null : intactManifest(base);
     if (next < 0) {
       long applied = tables.applied().index();
@@ -198,11 +236,24 @@ final class ArchiveTerm implements AutoCloseable {
     auditDueNanos = now + TimeUnit.MILLISECONDS.toNanos(settings.auditMillis());
     auditedTo = next;
     if (base == null || newest == null) {
-      linked = false;
-      needsSnapshot = true;
+      onDamage();
     } else {
       audit = new ArchiveAudit(store, base);
     }
+  }
+
+  private void onDamage() {
+    linked = false;
+    archived = -1;
+    needsSnapshot = true;
+  }
+
+  private void inspect() throws IOException {
+    List<String> found = store.inspect();
+    found.stream()
+        .filter(each -> !warnings.contains(each))
+        .forEach(each -> LOG.warn("the archive in {}: {}", store.location(), each));
+    warnings = found;
   }
 
   private @Nullable Manifest intactManifest(Snapshot snapshot) throws IOException {
@@ -231,16 +282,52 @@ final class ArchiveTerm implements AutoCloseable {
         next = running.reached() + 1;
         pieceDueNanos = host.clock().nanos();
         caughtUpNanos = archivedNanos;
-        archived = running.reached();
+        archived = Math.min(archived, running.reached());
       }
-      linked = true;
+      pieces = Math.max(pieces, running.pieces().size());
+      if (!linked && pieces > FIRST_VERIFICATION_PIECES_MAX) {
+        needsSnapshot = true;
+      } else if (!linked || host.clock().nanos() - verificationDueNanos >= 0) {
+        verification =
+            new ArchiveVerification(
+                store,
+                running.snapshot(),
+                Objects.requireNonNull(newest).parts(),
+                running.pieces());
+      }
     }
+  }
+
+  private void continueVerification(ArchiveVerification running) throws IOException {
+    try {
+      if (running.step()) {
+        verification = null;
+        onVerified();
+      }
+    } catch (ArchiveStore.Locked locked) {
+      throw locked;
+    } catch (ArchiveStore.Damaged damaged) {
+      LOG.error("the archive's {}, so a new snapshot is stored", damaged.getMessage());
+      if (!running.isSnapshotIntact()) {
+        pruner.delete(List.of(running.snapshot().name()));
+      }
+      onDamage();
+    }
+  }
+
+  private void onVerified() {
+    linked = true;
+    verifiedMillis = host.clock().wallMillis();
+    verificationDueNanos =
+        host.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(settings.snapshotMillis());
   }
 
   private synchronized void beginSnapshot() {
     if (!closed && tables.applied().index() >= 0) {
       upload = new SnapshotUpload(settings, tables.view(), history, host);
       needsSnapshot = false;
+      verification = null;
+      pieces = 0;
     }
   }
 
@@ -250,7 +337,10 @@ final class ArchiveTerm implements AutoCloseable {
     if (complete != null) {
       endUpload();
       newest = complete;
-      linked = true;
+      if (!linked) {
+        // The upload has read each of its objects back.
+        onVerified();
+      }
       LOG.info("stored a snapshot of entry {} in the archive", running.name().index());
       keepTwo(running.name());
     }

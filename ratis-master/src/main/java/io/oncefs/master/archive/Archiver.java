@@ -8,6 +8,7 @@ import io.oncefs.master.tables.TableStore;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,8 +33,17 @@ public final class Archiver implements AutoCloseable {
   private boolean closed;
   private volatile @Nullable Progress progress;
 
+  /** The fingerprint of the key with which the term has begun; empty if there is no usable key. */
+  private volatile String key = "";
+
   /** What the last step has left. */
-  private record Progress(long index, long completeNanos, boolean paused, String error) {}
+  private record Progress(
+      long index,
+      long completeNanos,
+      boolean paused,
+      String error,
+      long verifiedMillis,
+      List<String> warnings) {}
 
   /** What the tables say about the archive. */
   private record State(long history, boolean unconfirmed, int level) {}
@@ -58,10 +68,12 @@ public final class Archiver implements AutoCloseable {
 
   /** Thread-safe and non-blocking. The lag keeps growing while a call to the archive hangs. */
   public ArchiveStatus status() {
+    // A new key is published after the progress of the old one is withdrawn, so it is read first.
+    String fingerprint = key;
     Progress last = progress;
     String location = settings.store().location();
     if (last == null || !log.isReadyLeader()) {
-      return ArchiveStatus.idle(location);
+      return ArchiveStatus.idle(location, fingerprint);
     }
     long lagNanos =
         last.index() >= tables.applied().index() ? 0 : host.clock().nanos() - last.completeNanos();
@@ -70,7 +82,10 @@ public final class Archiver implements AutoCloseable {
         last.index(),
         TimeUnit.NANOSECONDS.toMillis(lagNanos),
         last.paused(),
-        last.error());
+        last.error(),
+        fingerprint,
+        last.verifiedMillis(),
+        last.warnings());
   }
 
   private void tick() {
@@ -78,15 +93,18 @@ public final class Archiver implements AutoCloseable {
     long pauseNanos =
         Math.min(TICK_NANOS_MAX, TimeUnit.MILLISECONDS.toNanos(settings.intervalMillis()));
     Progress before = progress;
+    long completeNanos = before == null ? host.clock().nanos() : before.completeNanos();
+    String keyError = loadKey(completeNanos);
     if (state == null) {
       endTerm();
       progress = null;
     } else if (state.unconfirmed()) {
-      progress =
-          new Progress(
-              -1, before == null ? host.clock().nanos() : before.completeNanos(), true, "");
+      progress = unverified(completeNanos, true, "");
+    } else if (!keyError.isEmpty()) {
+      progress = unverified(completeNanos, false, keyError);
+      logChange(before == null ? "" : before.error(), keyError);
     } else {
-      ArchiveTerm current = beginTerm(state.history());
+      ArchiveTerm current = beginTerm(state.history(), completeNanos);
       String error = "";
       if (before == null || before.paused()) {
         publish(current, error);
@@ -102,6 +120,30 @@ public final class Archiver implements AutoCloseable {
     loop.after(pauseNanos, this::tick);
   }
 
+  /**
+   * Ends the term if the key has changed, because the new key has proved nothing. Returns why there
+   * is no key, or an empty string.
+   */
+  private String loadKey(long completeNanos) {
+    String loaded = "";
+    String error = "";
+    try {
+      loaded = settings.store().loadKey();
+    } catch (IOException unusable) {
+      error = String.valueOf(unusable.getMessage());
+    }
+    if (!loaded.equals(key)) {
+      endTerm();
+      progress = unverified(completeNanos, false, error);
+      key = loaded;
+    }
+    return error;
+  }
+
+  private static Progress unverified(long completeNanos, boolean paused, String error) {
+    return new Progress(-1, completeNanos, paused, error, 0, List.of());
+  }
+
   private String publish(ArchiveTerm current, String failure) {
     String error =
         failure.isEmpty() && current.isSuperseded()
@@ -109,7 +151,14 @@ public final class Archiver implements AutoCloseable {
                 + " cluster's entries; if that was a rehearsal, stop it, and delete the objects"
                 + " whose names begin with its higher number"
             : failure;
-    progress = new Progress(current.archived(), current.archivedNanos(), false, error);
+    progress =
+        new Progress(
+            current.archived(),
+            current.archivedNanos(),
+            false,
+            error,
+            current.verifiedMillis(),
+            current.warnings());
     return error;
   }
 
@@ -134,9 +183,9 @@ public final class Archiver implements AutoCloseable {
     }
   }
 
-  private synchronized ArchiveTerm beginTerm(long history) {
+  private synchronized ArchiveTerm beginTerm(long history, long completeNanos) {
     if (term == null) {
-      term = new ArchiveTerm(settings, host, log, tables, history);
+      term = new ArchiveTerm(settings, host, log, tables, history, completeNanos);
     }
     if (closed) {
       term.close();

@@ -1,6 +1,7 @@
 package io.oncefs.master.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,12 +25,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Writes an archive while leaders change and the store fails, and compares what it restores with
@@ -47,6 +51,9 @@ class ArchiveTest {
   private SplittableRandom random = new SplittableRandom(1);
   private double failureRate;
   private final MemoryArchive store = new MemoryArchive(() -> random.nextDouble() < failureRate);
+  private List<Integer> key = List.of(1);
+  private int piecesMax = 10_000;
+  private long snapshotMillis = 100_000;
   private int keptEntries = Integer.MAX_VALUE;
   private Archiver archiver;
 
@@ -65,12 +72,20 @@ class ArchiveTest {
             });
   }
 
+  private ArchiveStore withKey() {
+    return new KeyedMemoryArchive(store, () -> key);
+  }
+
   private void elect() {
     if (archiver != null) {
       archiver.close();
     }
     archiver =
-        new Archiver(new ArchiveSettings(store, 1_000, 100_000, 30_000, 200), host, log(), tables);
+        new Archiver(
+            new ArchiveSettings(withKey(), 1_000, snapshotMillis, 30_000, 200, piecesMax),
+            host,
+            log(),
+            tables);
     archiver.start();
   }
 
@@ -112,7 +127,7 @@ class ArchiveTest {
         new ArchivedTables(
             MemoryTables::create, (state, entry) -> apply(own.get(0).tables(), entry))) {
       own.add(restored);
-      ArchiveReader.Result read = ArchiveReader.read(store, restored);
+      ArchiveReader.Result read = ArchiveReader.read(withKey(), restored);
       Map<Long, Long> expected = new TreeMap<>();
       entries
           .subList(0, (int) read.position().index() + 1)
@@ -131,7 +146,12 @@ class ArchiveTest {
     ArchiveReader.Result read = restore();
     assertEquals(
         List.of(entries.size() - 1L, true), List.of(read.position().index(), read.complete()));
-    assertEquals(new ArchiveStatus("memory", entries.size() - 1, 0, false, ""), archiver.status());
+    long verifiedMillis = archiver.status().verifiedMillis();
+    assertTrue(verifiedMillis > 0);
+    assertEquals(
+        new ArchiveStatus(
+            "memory", entries.size() - 1, 0, false, "", key.toString(), verifiedMillis, List.of()),
+        archiver.status());
   }
 
   private List<String> names(String directory) {
@@ -259,5 +279,92 @@ class ArchiveTest {
       store.objects().putAll(intact);
     }
     assertTrue(reported > 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderWritesNothingWithAKeyThatCannotReadTheArchive(boolean elected) throws IOException {
+    elect();
+    appendFor(3);
+    key = List.of(1, 2);
+    appendFor(3);
+    Set<String> before = Set.copyOf(store.objects().keySet());
+
+    for (List<Integer> wrong :
+        List.of(List.<Integer>of(), List.of(9), List.of(1), List.of(1, 9), List.of(2))) {
+      key = wrong;
+      if (elected) {
+        elect();
+      }
+      appendFor(3);
+      assertNotEquals("", archiver.status().error(), wrong::toString);
+      assertEquals(before, store.objects().keySet());
+    }
+    key = List.of(1, 2);
+    advance(5);
+    assertCurrent();
+  }
+
+  @Test
+  void aVersionThatOnlyEarlierPiecesNeedIsMissedToo() {
+    elect();
+    for (List<Integer> each : List.of(List.of(1), List.of(1, 2), List.of(1, 2, 3), List.of(1, 3))) {
+      key = each;
+      appendFor(3);
+      append(2_000);
+      appendFor(3);
+    }
+    assertTrue(
+        archiver.status().error().endsWith("cannot be decrypted"), archiver.status().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"parts/,true", "parts/,false", "log/,true", "log/,false"})
+  void aNewLeaderAndTheDailyVerificationReplaceADamagedObject(String directory, boolean elected)
+      throws IOException {
+    // The second snapshot is still young when the next verification is due.
+    piecesMax = 50;
+    elect();
+    appendFor(70);
+    append(2_000);
+    advance(3);
+    long verifiedMillis = archiver.status().verifiedMillis();
+    List<String> names = names(directory);
+    store.objects().get(names.get(names.size() - 2))[30] ^= 1;
+    assertEquals(1, restore().problems().size());
+
+    if (elected) {
+      elect();
+    }
+    advance(elected ? 3 : 55);
+
+    assertEquals(List.of(), restore().problems());
+    assertCurrent();
+    assertTrue(archiver.status().verifiedMillis() > verifiedMillis);
+  }
+
+  @Test
+  void aSnapshotBoundsTheNumberOfPiecesAcrossLeaders() throws IOException {
+    piecesMax = 20;
+    for (int leader = 0; leader < 8; leader++) {
+      elect();
+      append(2_000);
+      appendFor(8);
+      assertTrue(
+          ArchiveNames.piecesAfter(store, ArchiveNames.snapshots(store).get(0)).size() <= 22);
+    }
+  }
+
+  @Test
+  void aNewLeaderStoresASnapshotInsteadOfReadingALongLog() throws IOException {
+    snapshotMillis = 1_000_000;
+    elect();
+    appendFor(400);
+    append(2_000);
+    advance(2);
+    elect();
+    advance(2);
+    assertEquals(entries.size() - 1, restore().snapshotIndex());
+    assertCurrent();
   }
 }

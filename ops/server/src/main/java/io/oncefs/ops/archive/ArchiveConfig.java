@@ -6,14 +6,16 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.master.archive.ArchiveSettings;
 import io.oncefs.master.archive.ArchiveStore;
 import io.oncefs.ops.keys.KeyFile;
-import io.oncefs.ops.keys.KeyProvider;
 import io.oncefs.ops.keys.KeySettings;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.runtime.real.SystemEntropy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ public record ArchiveConfig(
   /** The name of the key in the key file, and of the section in the credentials file. */
   static final String KEY = "archive";
 
+  private static final String CLUSTER_PREFIX = "archive-";
   private static final Pattern URL = Pattern.compile("(?i)s3://([^/]*)/?(.*)");
 
   /**
@@ -104,7 +107,7 @@ public record ArchiveConfig(
 
   /** Tiers keep their objects below the cluster's id, so both can share a bucket and a prefix. */
   private static String prefixOf(ClusterId cluster) {
-    return "archive-" + cluster + "/";
+    return CLUSTER_PREFIX + cluster + "/";
   }
 
   /** Returns these settings with another location. */
@@ -115,12 +118,47 @@ public record ArchiveConfig(
 
   /** Returns the archive of a cluster, which the caller must close. It contacts nothing yet. */
   public ArchiveStore open(ClusterId cluster) {
-    ArchiveStore stored =
-        isUrl(location)
-            ? new BucketArchive(
-                bucket(location, endpoint, region), prefixOf(cluster), credentialsFile)
-            : new DirectoryArchive(Path.of(location), prefixOf(cluster));
-    return new EncryptedArchive(stored, keys(), cluster);
+    return new EncryptedArchive(below(prefixOf(cluster)), keys(), cluster);
+  }
+
+  /**
+   * Like {@link #open}, but the archive downloads in parallel, and retries for minutes.
+   *
+   * @param progress receives a message every few seconds, on any thread
+   */
+  public ArchiveStore openForRestore(ClusterId cluster, Consumer<String> progress) {
+    return new EncryptedArchive(
+        ArchiveDownloads.of(below(prefixOf(cluster)), progress), keys(), cluster);
+  }
+
+  /** Returns the clusters that have an archive at this location. */
+  public List<ClusterId> clusters(Consumer<String> progress) throws IOException {
+    List<ClusterId> clusters = new ArrayList<>();
+    try (ArchiveStore root = ArchiveDownloads.of(below(""), progress)) {
+      String after = CLUSTER_PREFIX;
+      for (List<String> page = root.list("", after);
+          !page.isEmpty() && page.get(0).startsWith(CLUSTER_PREFIX);
+          page = root.list("", after)) {
+        String directory = page.get(0).replaceFirst("(?s)/.*", "");
+        clusterOf(directory).filter(each -> !clusters.contains(each)).ifPresent(clusters::add);
+        // In a bucket, this passes over the other objects of the same directory.
+        after = page.get(0).contains("/") ? directory + (char) ('/' + 1) : directory;
+      }
+    }
+    return clusters;
+  }
+
+  /** Returns the cluster whose own directory in an archive has this name. */
+  public static Optional<ClusterId> clusterOf(String name) {
+    return name.matches(CLUSTER_PREFIX + "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+        ? Optional.of(ClusterId.parse(name.substring(CLUSTER_PREFIX.length())))
+        : Optional.empty();
+  }
+
+  private ArchiveStore below(String prefix) {
+    return isUrl(location)
+        ? new BucketArchive(bucket(location, endpoint, region), prefix, credentialsFile)
+        : new DirectoryArchive(Path.of(location), prefix);
   }
 
   /**
@@ -142,7 +180,7 @@ public record ArchiveConfig(
     return keys().newest(KEY);
   }
 
-  private KeyProvider keys() {
+  private KeyFile keys() {
     return new KeyFile(keyFile, new SystemEntropy());
   }
 }

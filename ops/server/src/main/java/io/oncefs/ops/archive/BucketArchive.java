@@ -60,6 +60,18 @@ final class BucketArchive implements ArchiveStore {
   }
 
   @Override
+  public List<String> inspect() throws IOException {
+    return client.inspectArchive(
+        new Tier(
+            bucket.name(),
+            bucket.endpoint(),
+            bucket.region(),
+            bucket.bucket(),
+            bucket.prefix() + prefix,
+            1));
+  }
+
+  @Override
   public String location() {
     return bucket.url();
   }

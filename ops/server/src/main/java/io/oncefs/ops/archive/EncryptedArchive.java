@@ -6,7 +6,7 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.archive.ArchiveStore;
 import io.oncefs.master.archive.ArchiveStore.Damaged;
-import io.oncefs.ops.keys.KeyProvider;
+import io.oncefs.ops.keys.KeyFile;
 import io.oncefs.protocol.tier.KeyVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -35,24 +35,48 @@ final class EncryptedArchive implements ArchiveStore {
   private static final int NONCE_BYTES = 12;
 
   private final ArchiveStore stored;
-  private final KeyProvider keys;
+  private final KeyFile file;
   private final ClusterId cluster;
+  private volatile @Nullable KeyFile loaded;
 
-  EncryptedArchive(ArchiveStore stored, KeyProvider keys, ClusterId cluster) {
+  EncryptedArchive(ArchiveStore stored, KeyFile file, ClusterId cluster) {
     this.stored = stored;
-    this.keys = keys;
+    this.file = file;
     this.cluster = cluster;
   }
 
   @Override
-  public void put(String name, byte[] bytes) throws IOException {
+  public String loadKey() throws IOException {
+    KeyFile keys = file.load();
+    loaded = keys;
+    int unused = newestVersion(keys);
+    return keys.fingerprint(ArchiveConfig.KEY);
+  }
+
+  private KeyFile keys() throws IOException {
+    KeyFile keys = loaded;
+    if (keys == null) {
+      keys = file.load();
+      loaded = keys;
+    }
+    return keys;
+  }
+
+  private static int newestVersion(KeyFile keys) throws IOException {
     int number = keys.newest(ArchiveConfig.KEY);
     if (number == 0) {
       throw new IOException(
           keys.location()
-              + " has no key for the archive; copy it from another master, or make it with `oncefs"
-              + " metadata archive-key`");
+              + " has no key for the archive; copy that file from another master or from your"
+              + " saved copy; only a new archive gets its key from `oncefs metadata archive-key`");
     }
+    return number;
+  }
+
+  @Override
+  public void put(String name, byte[] bytes) throws IOException {
+    KeyFile keys = keys();
+    int number = newestVersion(keys);
     DataKey key = keys.generate(new KeyVersion(ArchiveConfig.KEY, number));
     ByteArrayOutputStream object = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(object);
@@ -76,7 +100,7 @@ final class EncryptedArchive implements ArchiveStore {
       }
       KeyVersion version = new KeyVersion(ArchiveConfig.KEY, in.readInt());
       String wrapped = in.readUTF();
-      SecretKey key = keys.unwrap(version, wrapped);
+      SecretKey key = keys().unwrap(version, wrapped);
       Checks.argument(in.available() >= TAG_BITS / Byte.SIZE, "too short");
       return run(Cipher.DECRYPT_MODE, key, name, wrapped, in.readAllBytes());
     } catch (KeyUnavailable unusable) {
@@ -113,6 +137,16 @@ final class EncryptedArchive implements ArchiveStore {
   @Override
   public void delete(String name) throws IOException {
     stored.delete(name);
+  }
+
+  @Override
+  public void prefetch(List<String> names) {
+    stored.prefetch(names);
+  }
+
+  @Override
+  public List<String> inspect() throws IOException {
+    return stored.inspect();
   }
 
   @Override

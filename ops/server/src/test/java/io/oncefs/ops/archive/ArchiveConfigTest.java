@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,7 +59,9 @@ class ArchiveConfigTest {
         }
       }
       if (step % 50 == 0) {
+        String before = real.loadKey();
         config("key").addKeyVersion();
+        assertNotEquals(before, real.loadKey());
       }
       assertArrayEquals(model.get(name), real.get(name));
       assertEquals(model.list("log/", "log/2"), real.list("log/", "log/2"));

@@ -116,6 +116,9 @@ public final class Simulation implements ActorWorkload.Run {
     try {
       cluster.start();
       setUp();
+      if (cluster.archive != null) {
+        cluster.archive.begin(checks);
+      }
       if (disruption != null) {
         runThrough(disruption);
       } else {

@@ -10,6 +10,7 @@ import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.Await;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -100,6 +101,10 @@ public final class ClusterCommand {
       return;
     }
     options.say("the cluster is " + health.status());
+    long verifiedMillis = health.document().at("/archive/verifiedAtMs").asLong();
+    if (verifiedMillis > 0) {
+      options.say("the archive was last verified at " + Instant.ofEpochMilli(verifiedMillis));
+    }
     Grid grid = Grid.of("severity", "code", "count", "message", "fix");
     for (JsonNode each : health.document().path("problems")) {
       grid.row(

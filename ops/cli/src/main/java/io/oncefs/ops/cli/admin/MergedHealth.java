@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.oncefs.ops.http.health.Problem;
 import java.util.HashSet;
@@ -21,6 +22,9 @@ record MergedHealth(JsonNode document) {
   static MergedHealth of(Map<String, JsonNode> replies) {
     ObjectNode merged = Masters.preferLeader(replies).deepCopy();
     replies.values().forEach(each -> addLocalProblems(merged, each));
+    if (Masters.isFromLeader(merged)) {
+      replies.forEach((master, reply) -> compareArchives(merged, master, reply.path("archive")));
+    }
     if (!Masters.isFromLeader(merged)
         && !merged.path("health").asText().equals(Problem.UNHEALTHY)) {
       merged.put("health", UNKNOWN);
@@ -34,11 +38,53 @@ record MergedHealth(JsonNode document) {
     merged.path("problems").forEach(known::add);
     for (JsonNode each : reply.path("problems")) {
       if (each.path("code").asText().equals(Problem.MASTER_DISK_FULL) && known.add(each)) {
-        merged.withArray("problems").add(each);
-        if (merged.path("health").asText().equals(Problem.HEALTHY)) {
-          merged.put("health", Problem.DEGRADED);
-        }
+        addDegraded(merged, each);
       }
+    }
+  }
+
+  /**
+   * Reports a master that could not continue the leader's archive. Older masters do not describe
+   * theirs.
+   */
+  private static void compareArchives(ObjectNode merged, String master, JsonNode archive) {
+    JsonNode leaders = merged.path("archive");
+    boolean sameLocation = locationOf(archive).equals(locationOf(leaders));
+    if (archive.isMissingNode()
+        || leaders.isMissingNode()
+        || (sameLocation && archive.path("key").equals(leaders.path("key")))) {
+      return;
+    }
+    String difference =
+        !sameLocation
+            ? "another value of oncefs.master.archive than the leader"
+            : archive.path("key").asText().isEmpty()
+                ? "no readable key for the archive"
+                : "another key for the archive than the leader";
+    String fix =
+        sameLocation
+            ? "copy the file archive-key that can read the archive to every master"
+            : "give every master the same value, and restart those that you change";
+    addDegraded(
+        merged,
+        new ObjectMapper()
+            .valueToTree(
+                new Problem(
+                    "ARCHIVE_MISMATCH",
+                    1,
+                    Problem.DEGRADED,
+                    "the master at " + master + " has " + difference,
+                    fix)));
+  }
+
+  private static String locationOf(JsonNode archive) {
+    return archive.path("location").asText();
+  }
+
+  private static void addDegraded(ObjectNode merged, JsonNode problem) {
+    merged.withArray("problems").add(problem);
+    if (merged.path("health").asText().equals(Problem.HEALTHY)) {
+      merged.put("health", Problem.DEGRADED);
     }
   }
 

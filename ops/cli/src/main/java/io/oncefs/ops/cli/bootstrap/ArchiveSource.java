@@ -38,7 +38,10 @@ final class ArchiveSource implements AutoCloseable {
         ConfigOptions.of(location.configuration(), Section.MASTER).daemon().archive();
     try {
       return new ArchiveSource(
-          configured.at(root == null ? from : root.toString()).open(cluster), location.options());
+          configured
+              .at(root == null ? from : root.toString())
+              .openForRestore(cluster, location.options()::say),
+          location.options());
     } catch (IllegalArgumentException invalid) {
       throw new CommandFailure(ExitCode.USAGE, "--from: " + invalid.getMessage(), null, invalid);
     }

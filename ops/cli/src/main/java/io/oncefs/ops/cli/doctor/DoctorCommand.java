@@ -190,6 +190,11 @@ public final class DoctorCommand implements Callable<Integer> {
               (master, page) -> {
                 JsonNode archive = page.path("archive");
                 String location = archive.path("location").asText();
+                for (JsonNode each : archive.path("warnings")) {
+                  results.add(
+                      CheckResult.warn(
+                          "archive", master, each.asText(), "check the bucket's settings"));
+                }
                 if (!archive.isMissingNode()) {
                   results.add(
                       location.isEmpty()

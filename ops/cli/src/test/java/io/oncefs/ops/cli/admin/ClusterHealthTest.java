@@ -26,8 +26,10 @@ class ClusterHealthTest {
 
   /** Starts a fake master with this health document, and returns its gRPC address. */
   private String master(String role, String health, Map<?, ?>... problems) throws IOException {
-    Map<String, Object> document =
-        Map.of("role", role, "health", health, "problems", List.of(problems));
+    return master(Map.of("role", role, "health", health, "problems", List.of(problems)));
+  }
+
+  private String master(Map<String, Object> document) throws IOException {
     AdminServer http =
         AdminServer.start(
             "127.0.0.1",
@@ -71,5 +73,36 @@ class ClusterHealthTest {
     CommandResult result = health(master("FOLLOWER", "UNHEALTHY"));
     assertEquals(10, result.exit(), result.toString());
     assertTrue(result.out().contains("UNHEALTHY"), result.out());
+  }
+
+  private String withArchive(String role, String location, String key) throws IOException {
+    return master(
+        Map.of(
+            "role",
+            role,
+            "health",
+            "HEALTHY",
+            "problems",
+            List.of(),
+            "archive",
+            Map.of("location", location, "key", key)));
+  }
+
+  @Test
+  void reportsAMasterThatCouldNotContinueTheArchive() throws Exception {
+    String leader = withArchive("LEADER", "/archive", "aa");
+    String old = master("FOLLOWER", "HEALTHY");
+    assertEquals(0, health(leader, old, withArchive("FOLLOWER", "/archive", "aa")).exit());
+
+    for (String each :
+        List.of(
+            withArchive("FOLLOWER", "/archive", ""),
+            withArchive("FOLLOWER", "/archive", "bb"),
+            withArchive("FOLLOWER", "", ""))) {
+      CommandResult result = health(leader, each);
+      assertEquals(10, result.exit());
+      assertTrue(
+          result.out().contains("ARCHIVE_MISMATCH") && result.out().contains(each), result.out());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.http.health;
 
+import io.oncefs.master.archive.ArchiveStatus;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.ops.http.view.DiskRow;
 import io.oncefs.ops.http.view.MasterView;
@@ -10,8 +11,24 @@ import java.util.function.Function;
 
 /** The document behind {@code /v1/cluster/health}: one master's view of the whole cluster. */
 public record ClusterHealth(
-    int schema, String clusterId, String node, String role, String health, List<Problem> problems) {
+    int schema,
+    String clusterId,
+    String node,
+    String role,
+    String health,
+    List<Problem> problems,
+    Archive archive) {
   private static final int SCHEMA = 1;
+
+  /**
+   * This master's view of the archive.
+   *
+   * @param location empty if it has none
+   * @param key the fingerprint of its key; empty if it has no usable one
+   * @param verifiedAtMs when it last read all that a restore needs; 0 unless it leads and has done
+   *     so
+   */
+  public record Archive(String location, String key, long verifiedAtMs) {}
 
   /**
    * Collects the problems.
@@ -21,6 +38,7 @@ public record ClusterHealth(
   public static ClusterHealth of(
       MasterView master, Function<List<ServerInfo>, List<DiskRow>> lookup) {
     LogStatus log = master.log();
+    ArchiveStatus archive = master.archive();
     Fixes fixes = new Fixes(master);
     List<Problem> problems = new ArrayList<>(RaftProblems.of(log, fixes));
     if (log.voters() < master.mastersConfigured()) {
@@ -36,7 +54,7 @@ public record ClusterHealth(
       problems.addAll(TransactionProblems.of(master.transactions()));
       problems.addAll(TierProblems.of(master.tiers()));
       problems.addAll(MirrorProblems.of(master.mirrors()));
-      problems.addAll(RecoveryProblems.of(master.archive(), master.salvage()));
+      problems.addAll(RecoveryProblems.of(archive, master.salvage()));
     } else {
       problems.add(ChunkProblems.notLeading(RaftStatus.leader(log, master)));
     }
@@ -46,6 +64,7 @@ public record ClusterHealth(
         master.id(),
         log.role().name(),
         Problem.worst(problems),
-        fixes.complete(problems));
+        fixes.complete(problems),
+        new Archive(archive.location(), archive.key(), archive.verifiedMillis()));
   }
 }

@@ -6,7 +6,10 @@ import io.oncefs.master.leader.salvage.SalvageStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports an archive that is not current, and a salvage that keeps files from growing. */
+/**
+ * Reports an archive that is not current or not verified, and a salvage that keeps files from
+ * growing.
+ */
 final class RecoveryProblems {
   /** An archive that lags less is not reported, unless it fails. */
   private static final long LAG_MILLIS_MAX = 60_000;
@@ -43,6 +46,14 @@ final class RecoveryProblems {
               Problem.DEGRADED,
               name + " is slow, or is getting a snapshot; " + lag,
               "wait; if the lag keeps growing, check the store"));
+    } else if (!archive.location().isEmpty() && !archive.isRestorable()) {
+      problems.add(
+          new Problem(
+              "ARCHIVE_UNVERIFIED",
+              1,
+              Problem.DEGRADED,
+              "the leader has not yet shown that " + name + " can be restored",
+              "wait; the leader is reading the archive, or is storing a snapshot"));
     }
     if (salvage.holdsFiles()) {
       problems.add(

@@ -27,7 +27,15 @@ final class RecoveryPage implements Page {
       List<File> files,
       long next) {}
 
-  record Archive(String location, long index, long lagMs, boolean paused, String error) {}
+  record Archive(
+      String location,
+      long index,
+      long lagMs,
+      boolean paused,
+      String error,
+      String key,
+      long verifiedAtMs,
+      List<String> warnings) {}
 
   record Salvage(boolean complete, boolean holdsFiles, String waitsFor) {}
 
@@ -61,7 +69,10 @@ final class RecoveryPage implements Page {
                 archive.index(),
                 archive.lagMillis(),
                 archive.paused(),
-                archive.error()),
+                archive.error(),
+                archive.key(),
+                archive.verifiedMillis(),
+                archive.warnings()),
             new Salvage(
                 counted && salvage.waitsFor().isEmpty(), salvage.holdsFiles(), salvage.waitsFor()),
             page.files().stream().map(RecoveryPage::file).toList(),

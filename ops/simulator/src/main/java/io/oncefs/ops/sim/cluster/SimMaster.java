@@ -2,6 +2,7 @@ package io.oncefs.ops.sim.cluster;
 
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import io.oncefs.master.archive.ArchiveStatus;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.core.Invariants;
@@ -105,7 +106,7 @@ public final class SimMaster extends SimNode {
             opened,
             tables,
             new MasterMetrics(metrics),
-            cluster.archive == null ? null : cluster.archive.settings());
+            cluster.archive == null ? null : cluster.archive.settings(this));
     running = node;
     started.serve(node);
     node.start();
@@ -118,6 +119,17 @@ public final class SimMaster extends SimNode {
     return node != null && log != null && log.isReadyLeader() && node.status().counted()
         ? node.status()
         : null;
+  }
+
+  /**
+   * Returns the current status of its archive if it is the elected leader. A deposed one may not
+   * know that yet.
+   */
+  ArchiveStatus archiveIfElected() {
+    MasterNode node = running;
+    return node != null && log != null && log.equals(cluster.raft.leader())
+        ? node.archiveStatus()
+        : ArchiveStatus.NONE;
   }
 
   /** Does what {@code metadata report --stop-waiting} does, if this master leads. */

@@ -13,6 +13,7 @@ public enum Check {
   FEED_PAGE("a watcher continued from its cursor"),
   QUIET_USER("a request of the quiet user was not refused for overload"),
   UPGRADE("the feature level was raised after an upgrade"),
+  HEALTHY_ARCHIVE("an archive that was reported as healthy was read with the leader's key"),
   SALVAGE("a salvage completed the plain files, and their writers resumed"),
   SALVAGED_RECORD("a record from before a restore was found after the salvage"),
   MIRRORED_PART("a part of a transaction was compared with the others at a promotion"),

@@ -6,6 +6,7 @@ import io.oncefs.master.archive.ArchiveReader;
 import io.oncefs.master.archive.ArchiveStore;
 import io.oncefs.master.archive.ArchivedTables;
 import io.oncefs.master.core.MasterState;
+import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.ratis.snapshot.Backup;
 import io.oncefs.master.ratis.snapshot.UnsafeRecovery;
@@ -69,9 +70,14 @@ public final class MetadataRestore {
    * @param position the last log entry that the restored state includes
    * @param replayed the number of entries, committed or not, that were only in the survivor's log
    * @param level the feature level of the restored state
+   * @param secure whether the cluster has used TLS
    */
   public record Restored(
-      MasterIdentity identity, AppliedPosition position, long replayed, FeatureLevel level) {}
+      MasterIdentity identity,
+      AppliedPosition position,
+      long replayed,
+      FeatureLevel level,
+      boolean secure) {}
 
   /** Returns the id of the cluster that a master directory or a backup belongs to. */
   public static String clusterIn(Path source) throws IOException {
@@ -206,7 +212,12 @@ public final class MetadataRestore {
         UnsafeRecovery.formatFirstMaster(
             target, cluster, logAddress, host.entropy().nextId(), host.entropy().nextId(), tables);
     try (ReadView view = tables.view()) {
-      return new Restored(identity, last, replay.replayed(), Counters.level(view::rows));
+      return new Restored(
+          identity,
+          last,
+          replay.replayed(),
+          Counters.level(view::rows),
+          !TokenTables.keys(view::rows).isEmpty());
     }
   }
 

@@ -16,6 +16,8 @@ import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.memory.MemoryTables;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.Host;
 import io.oncefs.runtime.sim.FailOnFault;
 import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;
@@ -45,7 +47,7 @@ class ArchiveTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final SimScheduler scheduler = new SimScheduler(1);
-  private final SimHost host = new SimHost(scheduler, new FailOnFault());
+  private Host host = new SimHost(scheduler, new FailOnFault());
   private final TableStore tables = MemoryTables.create();
   private final List<AppliedEntry> entries = new ArrayList<>();
   private SplittableRandom random = new SplittableRandom(1);
@@ -74,6 +76,30 @@ class ArchiveTest {
 
   private ArchiveStore withKey() {
     return new KeyedMemoryArchive(store, () -> key);
+  }
+
+  /** The simulated wall clock jumps, which makes snapshots due at random. */
+  private void steadyWallClock() {
+    Host jumping = host;
+    Clock clock =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return scheduler.nowNanos();
+          }
+
+          @Override
+          public long wallMillis() {
+            return 1 + scheduler.nowNanos() / 1_000_000;
+          }
+        };
+    host =
+        (Host)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Host.class},
+                (proxy, method, arguments) ->
+                    method.getName().equals("clock") ? clock : method.invoke(jumping, arguments));
   }
 
   private void elect() {
@@ -284,6 +310,8 @@ class ArchiveTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aLeaderWritesNothingWithAKeyThatCannotReadTheArchive(boolean elected) throws IOException {
+    steadyWallClock();
+
     elect();
     appendFor(3);
     key = List.of(1, 2);
@@ -307,6 +335,7 @@ class ArchiveTest {
 
   @Test
   void aVersionThatOnlyEarlierPiecesNeedIsMissedToo() {
+    steadyWallClock();
     elect();
     for (List<Integer> each : List.of(List.of(1), List.of(1, 2), List.of(1, 2, 3), List.of(1, 3))) {
       key = each;
@@ -322,6 +351,8 @@ class ArchiveTest {
   @CsvSource({"parts/,true", "parts/,false", "log/,true", "log/,false"})
   void aNewLeaderAndTheDailyVerificationReplaceADamagedObject(String directory, boolean elected)
       throws IOException {
+    steadyWallClock();
+
     // The second snapshot is still young when the next verification is due.
     piecesMax = 50;
     elect();
@@ -345,6 +376,7 @@ class ArchiveTest {
 
   @Test
   void aSnapshotBoundsTheNumberOfPiecesAcrossLeaders() throws IOException {
+    steadyWallClock();
     piecesMax = 20;
     for (int leader = 0; leader < 8; leader++) {
       elect();
@@ -357,6 +389,7 @@ class ArchiveTest {
 
   @Test
   void aNewLeaderStoresASnapshotInsteadOfReadingALongLog() throws IOException {
+    steadyWallClock();
     snapshotMillis = 1_000_000;
     elect();
     appendFor(400);

@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The configuration file that identifies a cluster. Any command accepts it as {@code --config}. */
 public final class ClusterFile {
@@ -21,8 +24,16 @@ public final class ClusterFile {
   }
 
   public static void write(Path file, Quorum quorum) throws IOException {
+    write(file, quorum, "bootstrap-quorum", Map.of());
+  }
+
+  /** Writes the file with further keys, and names the command that has done so. */
+  public static void write(Path file, Quorum quorum, String command, Map<String, String> keys)
+      throws IOException {
     String text =
-        "# Written by bootstrap-quorum. To list every key: oncefs config print\n"
+        "# Written by "
+            + command
+            + ". To list every key: oncefs config print\n"
             + "oncefs.cluster = \""
             + quorum.cluster()
             + "\"\n"
@@ -33,6 +44,11 @@ public final class ClusterFile {
     if (Files.exists(tls)) {
       text += TlsSettings.DIRECTORY + " = " + ConfigUtil.quoteString(tls.toString()) + "\n";
     }
+    text +=
+        new TreeMap<>(keys)
+            .entrySet().stream()
+                .map(each -> each.getKey() + " = " + ConfigUtil.quoteString(each.getValue()) + "\n")
+                .collect(Collectors.joining());
     DurableFiles.write(file, text.getBytes(UTF_8));
   }
 

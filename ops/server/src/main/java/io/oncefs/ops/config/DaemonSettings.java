@@ -213,6 +213,11 @@ public final class DaemonSettings {
     return ArchiveConfig.of(config.getConfig("oncefs.master"), clusterFile());
   }
 
+  /** Like {@link #archive()}, for a cluster file that may not exist yet. */
+  public ArchiveConfig archiveBeside(Path file) {
+    return ArchiveConfig.of(config.getConfig("oncefs.master"), Optional.of(file));
+  }
+
   /** Returns where the keys of images are. */
   public KeySettings keys() {
     return KeySettings.of(config.getConfig("oncefs.chunkserver"), clusterFile());

@@ -2,49 +2,67 @@ package io.oncefs.ops.cli.bootstrap;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Printable;
+import io.oncefs.master.archive.ArchiveHead;
 import io.oncefs.master.archive.ArchiveReader;
 import io.oncefs.master.archive.ArchiveStore;
 import io.oncefs.ops.archive.ArchiveConfig;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.config.ConfigOptions;
-import io.oncefs.ops.cli.config.Section;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The archive that {@code metadata restore} reads, and what the operator is told about it. */
 final class ArchiveSource implements AutoCloseable {
   private final ArchiveStore store;
+  private final ClusterId cluster;
   private final OutputOptions options;
 
-  private ArchiveSource(ArchiveStore store, OutputOptions options) {
-    this.store = store;
+  ArchiveSource(ArchiveConfig archive, ClusterId cluster, OutputOptions options) {
+    this.store = archive.openForRestore(cluster, options::say);
+    this.cluster = cluster;
     this.options = options;
   }
 
-  /** Returns null unless {@code from} is a URL, or a directory with the cluster's archive. */
-  static @Nullable ArchiveSource of(String from, MasterLocation location) throws CommandFailure {
-    ClusterId cluster = location.quorum().cluster();
-    boolean url = ArchiveConfig.isUrl(from);
-    Path root =
-        url ? null : ArchiveConfig.rootOf(Path.of(from).toAbsolutePath().normalize(), cluster);
-    if (!url && root == null) {
-      return null;
+  /** Returns the only cluster whose archive the key opens. */
+  static ClusterId findCluster(ArchiveConfig archive, OutputOptions options)
+      throws IOException, CommandFailure {
+    List<ClusterId> readable = new ArrayList<>();
+    for (ClusterId each : archive.clusters(options::say)) {
+      try (ArchiveStore store = archive.openForRestore(each, options::say)) {
+        ArchiveHead head = ArchiveHead.read(store);
+        if (head != null) {
+          options.say(
+              "cluster "
+                  + each
+                  + " has stored entry "
+                  + head.index()
+                  + " at "
+                  + Instant.ofEpochMilli(head.wallMillis()));
+          readable.add(each);
+        }
+      } catch (ArchiveStore.Locked locked) {
+        options.say("cluster " + each + ": " + Printable.of(String.valueOf(locked.getMessage())));
+      }
     }
-    ArchiveConfig configured =
-        ConfigOptions.of(location.configuration(), Section.MASTER).daemon().archive();
-    try {
-      return new ArchiveSource(
-          configured
-              .at(root == null ? from : root.toString())
-              .openForRestore(cluster, location.options()::say),
-          location.options());
-    } catch (IllegalArgumentException invalid) {
-      throw new CommandFailure(ExitCode.USAGE, "--from: " + invalid.getMessage(), null, invalid);
+    if (readable.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          archive.location() + " has no archive that " + archive.keyFile() + " opens");
+    } else if (readable.size() > 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "the key opens the archives of " + readable.size() + " clusters; nothing was done",
+          "choose one with --cluster-id; each chunkserver shows its cluster at /version");
     }
+    return readable.get(0);
+  }
+
+  ClusterId cluster() {
+    return cluster;
   }
 
   ArchiveStore store() {
@@ -54,6 +72,7 @@ final class ArchiveSource implements AutoCloseable {
   /** Reads and verifies every object that a restore needs. */
   ExitCode check() throws IOException {
     ArchiveReader.Result read = ArchiveReader.read(store, ArchiveReader.Target.NONE);
+    store.inspect().forEach(each -> options.say("warning: " + each));
     describe(read);
     return read.complete() && read.problems().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
   }

@@ -41,8 +41,7 @@ record MasterLocation(
       Path directory, @Nullable Path file, @Nullable String self, OutputOptions options)
       throws IOException, CommandFailure {
     Path data = directory.toAbsolutePath().normalize();
-    Path configuration =
-        file == null ? data.resolveSibling(CONFIGURATION) : file.toAbsolutePath().normalize();
+    Path configuration = configurationOf(directory, file);
     if (!Files.isRegularFile(configuration)) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
@@ -57,6 +56,13 @@ record MasterLocation(
           ExitCode.USAGE, master + " is not among " + quorum.masterList() + " of " + configuration);
     }
     return new MasterLocation(data, master, configuration, quorum, options);
+  }
+
+  /** Returns the cluster file, which may not exist. */
+  static Path configurationOf(Path directory, @Nullable Path file) {
+    return file == null
+        ? directory.toAbsolutePath().normalize().resolveSibling(CONFIGURATION)
+        : file.toAbsolutePath().normalize();
   }
 
   private static String address(Path data, Quorum quorum) throws CommandFailure {

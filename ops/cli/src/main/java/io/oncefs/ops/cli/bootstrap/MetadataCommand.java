@@ -1,8 +1,11 @@
 package io.oncefs.ops.cli.bootstrap;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.ClusterId;
 import io.oncefs.common.DataDirectory;
 import io.oncefs.master.MetadataRestore;
+import io.oncefs.master.archive.ArchiveHead;
+import io.oncefs.master.archive.ArchiveStore;
 import io.oncefs.master.ratis.snapshot.Backup;
 import io.oncefs.master.ratis.storage.MasterDirectory;
 import io.oncefs.master.tables.DurableFiles;
@@ -19,18 +22,24 @@ import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
+import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.tier.TierCommand;
 import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -210,39 +219,58 @@ public final class MetadataCommand {
                   "Only read and verify the archive, which is safe while the cluster runs. Exits"
                       + " with 10 if an object is damaged or missing.")
           boolean check,
+      @Mixin ArchiveOptions archives,
       @Option(names = "--yes", description = "Confirm the restore.") boolean yes)
       throws Exception {
     RangeCheck.check("--beyond-chunk", beyondChunk, 0, CHUNK_MAX);
-    MasterLocation location = MasterLocation.of(directory, file, self, options);
-    MetadataRestore restore =
-        new MetadataRestore(
-            location.quorum().cluster(),
-            MasterPorts.raft(location.master()),
-            beyondChunk,
-            replacesOriginal,
-            new RealHost(new HaltOnFault()));
-    try (ArchiveSource archive = from == null ? null : ArchiveSource.of(from, location)) {
+    Function<MasterLocation, MetadataRestore> restoreAt =
+        location ->
+            new MetadataRestore(
+                location.quorum().cluster(),
+                MasterPorts.raft(location.master()),
+                beyondChunk,
+                replacesOriginal,
+                new RealHost(new HaltOnFault()));
+    Path configuration = MasterLocation.configurationOf(directory, file);
+    try (ArchiveSource archive =
+        from == null ? null : archives.open(from, configuration, options)) {
       if (archive != null) {
         if (check) {
           return archive.check().number();
         } else if (!yes) {
           throw archive.preview();
         }
-        return HomeLock.withLock(
-            location.home(),
-            () ->
-                restore(
-                    options,
-                    location,
-                    archive.store().location(),
-                    replacesOriginal,
-                    scratch ->
-                        restore.restore(
-                            archive.store(),
-                            scratch,
-                            read -> archive.approve(read, lastGoodEntry))));
+        Path draft =
+            Files.exists(configuration)
+                ? null
+                : archives.draftConfiguration(configuration, archive);
+        try {
+          MasterLocation location =
+              MasterLocation.of(directory, draft == null ? file : draft, self, options);
+          Source source =
+              scratch ->
+                  restoreAt
+                      .apply(location)
+                      .restore(
+                          archive.store(), scratch, read -> archive.approve(read, lastGoodEntry));
+          return HomeLock.withLock(
+              location.home(),
+              () ->
+                  restore(
+                      options,
+                      location,
+                      configuration,
+                      archive.store().location(),
+                      replacesOriginal,
+                      source));
+        } finally {
+          if (draft != null) {
+            Files.deleteIfExists(draft);
+          }
+        }
       }
     }
+    MasterLocation location = MasterLocation.of(directory, file, self, options);
     Path source = from == null ? location.data() : Path.of(from).toAbsolutePath().normalize();
     if (check || lastGoodEntry != null) {
       throw new CommandFailure(ExitCode.NOT_FOUND, source + " has no archive of this cluster");
@@ -264,9 +292,10 @@ public final class MetadataCommand {
             restore(
                 options,
                 location,
+                configuration,
                 source.toString(),
                 replacesOriginal,
-                scratch -> restore.restore(source, scratch)));
+                scratch -> restoreAt.apply(location).restore(source, scratch)));
   }
 
   /** Makes the new master's directory at a scratch path. */
@@ -274,19 +303,47 @@ public final class MetadataCommand {
     MetadataRestore.Restored restoreTo(Path scratch) throws IOException, CommandFailure;
   }
 
+  /**
+   * @param found its configuration may be a draft, which becomes {@code configuration} once the
+   *     source has been read
+   */
   private static int restore(
       OutputOptions options,
-      MasterLocation location,
+      MasterLocation found,
+      Path configuration,
       String sourceName,
       boolean replacesOriginal,
       Source source)
       throws IOException, CommandFailure, InterruptedException {
-    requireNoOtherMaster(location);
+    MasterLocation location =
+        new MasterLocation(found.data(), found.master(), configuration, found.quorum(), options);
+    boolean drafted = !found.equals(location);
+    Credentials credentials =
+        drafted
+            ? ConfigOptions.of(found.configuration(), Section.MASTER).credentials()
+            : location.credentials();
+    requireNoOtherMaster(location, credentials);
     location.requireStopped();
     // Restores into a scratch directory, so that a bad source leaves the current data untouched.
     Path scratch = MasterDirectory.scratch(location.data(), "restored");
     DurableFiles.deleteTree(scratch);
     MetadataRestore.Restored restored = source.restoreTo(scratch);
+    if (drafted && restored.secure() && !credentials.isEnabled()) {
+      DurableFiles.deleteTree(scratch);
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "the cluster has used TLS, and without it everybody could read and change all files;"
+              + " nothing was done",
+          "put its certificates into "
+              + ShellQuote.of(ClusterFile.tlsBeside(configuration))
+              + ", and repeat this command");
+    } else if (drafted) {
+      DurableFiles.publish(found.configuration(), configuration);
+      options.say(
+          "wrote "
+              + configuration
+              + "; add any other settings that the cluster had, and copy it to the other masters");
+    }
     Path quarantined = location.quarantine();
     MasterDirectory.install(scratch, location.data());
     String restoredFrom =
@@ -373,7 +430,8 @@ public final class MetadataCommand {
                       + " theirs.")
           boolean rotate)
       throws IOException, CommandFailure {
-    ArchiveConfig archive = configuration.load(Section.MASTER).daemon().archive();
+    Settings settings = configuration.load(Section.MASTER);
+    ArchiveConfig archive = settings.daemon().archive();
     if (archive.keyFile().isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -390,6 +448,10 @@ public final class MetadataCommand {
               archive.keyFile() + " already has the key",
               "to add a version, repeat this command with --rotate");
     }
+    Optional<Path> file = settings.daemon().clusterFile().filter(Files::isRegularFile);
+    if (file.isPresent() && !archive.location().isEmpty()) {
+      requireNoOtherKey(archive, ClusterFile.read(file.get()).cluster(), options);
+    }
     int version = archive.addKeyVersion();
     options.confirm(
         "added version "
@@ -402,13 +464,40 @@ public final class MetadataCommand {
   }
 
   /**
+   * Fails if the archive needs a secret that the key file lacks, because the new version could get
+   * the same number.
+   */
+  private static void requireNoOtherKey(
+      ArchiveConfig archive, ClusterId cluster, OutputOptions options) throws CommandFailure {
+    try (ArchiveStore store = archive.open(cluster)) {
+      var unused = ArchiveHead.read(store);
+    } catch (ArchiveStore.Locked locked) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          "the archive in "
+              + archive.location()
+              + " already has a key that "
+              + archive.keyFile()
+              + " lacks; nothing was done",
+          "copy that file from another master or from your saved copy; if the key is lost for good,"
+              + " move archive-"
+              + cluster
+              + " out of the archive first",
+          locked);
+    } catch (IOException unreachable) {
+      options.say(
+          "warning: cannot check whether the archive already has a key: "
+              + unreachable.getMessage());
+    }
+  }
+
+  /**
    * Fails if another master is running. Even a follower could later lead the old quorum alongside
    * the new one.
    */
-  private static void requireNoOtherMaster(MasterLocation location)
+  private static void requireNoOtherMaster(MasterLocation location, Credentials credentials)
       throws CommandFailure, InterruptedException {
-    Map<String, JsonNode> running =
-        KnownQuorums.running(location.quorum().masters(), location.credentials());
+    Map<String, JsonNode> running = KnownQuorums.running(location.quorum().masters(), credentials);
     if (running.values().stream().anyMatch(each -> each.path("leaderReady").asBoolean())) {
       throw new CommandFailure(
           ExitCode.EXISTS,
@@ -453,6 +542,10 @@ public final class MetadataCommand {
             + (restored.level().includes(FeatureLevel.V9)
                 ? ", and files cannot be appended to until all of those have reported."
                 : " once the feature level is 9."));
+    options.say(
+        "permissions, tokens and access keys are as they were at that entry, so repeat every later"
+            + " revocation, chmod and chown; `oncefs token ls` and `oncefs access-key ls` show what is"
+            + " valid now");
     options.say("to see what is salvaged:");
     options.say("  oncefs metadata report --config " + ShellQuote.of(location.configuration()));
     if (location.quorum().masters().size() > 1) {

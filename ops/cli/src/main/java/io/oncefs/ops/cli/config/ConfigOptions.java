@@ -78,7 +78,13 @@ public final class ConfigOptions {
 
   /** Loads this file and the environment, without warnings. */
   public static Settings of(Path file, Section used) throws CommandFailure {
-    Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
+    return of(file, used, Map.of());
+  }
+
+  /** Like {@link #of(Path, Section)}, with keys that take precedence. The file may be null. */
+  public static Settings of(@Nullable Path file, Section used, Map<String, String> overrides)
+      throws CommandFailure {
+    Settings settings = SettingsLoader.load(file, overrides, System.getenv());
     settings.check(used, warning -> {});
     settings.checkCredentials();
     return settings;

@@ -1,5 +1,6 @@
 package io.oncefs.master.archive;
 
+import io.oncefs.common.Checks;
 import io.oncefs.master.archive.ArchiveNames.Piece;
 import io.oncefs.master.archive.ArchiveNames.Snapshot;
 import io.oncefs.master.archive.ArchiveStore.Damaged;
@@ -123,6 +124,11 @@ public final class ArchiveReader {
       damagedTo = content == null ? Math.max(damagedTo, piece.last()) : damagedTo;
       for (AppliedEntry each : content == null ? List.<AppliedEntry>of() : content.entries()) {
         if (each.position().index() > at.index()) {
+          Checks.invariant(
+              each.position().index() == at.index() + 1,
+              "%s would be restored after %s",
+              each.position(),
+              at);
           target.apply(each);
           at = each.position();
         }

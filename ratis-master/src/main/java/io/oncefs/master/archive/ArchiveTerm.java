@@ -1,5 +1,6 @@
 package io.oncefs.master.archive;
 
+import io.oncefs.common.Checks;
 import io.oncefs.master.archive.ArchiveFormat.Manifest;
 import io.oncefs.master.archive.ArchiveNames.Piece;
 import io.oncefs.master.archive.ArchiveNames.Snapshot;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -158,7 +160,26 @@ final class ArchiveTerm implements AutoCloseable {
       pruner.step();
     }
     advance();
+    checkInvariants();
     return behind || upload != null || audit != null || verification != null || !pruner.isIdle();
+  }
+
+  private void checkInvariants() {
+    long tasks = Stream.of(upload, audit, verification).filter(Objects::nonNull).count();
+    Checks.invariant(tasks <= 1, "the archive has %s tasks at once", tasks);
+    Checks.invariant(
+        archived < next,
+        "entry %s counts as archived, but the next piece begins at %s",
+        archived,
+        next);
+    Checks.invariant(
+        archived < 0 || verifiedMillis != 0,
+        "entry %s counts as archived without a verification",
+        archived);
+    Checks.invariant(
+        linked ? newest != null : tasks > 0 || needsSnapshot,
+        "the run up to entry %s has no snapshot, and will get none",
+        next);
   }
 
   private void advance() {
@@ -190,6 +211,12 @@ final class ArchiveTerm implements AutoCloseable {
         onGap(applied);
         return false;
       }
+      // A piece stores only its first index.
+      Checks.invariant(
+          entry.position().index() == next + entries.size(),
+          "%s is out of order in the piece from %s",
+          entry.position(),
+          next);
       entries.add(entry);
       bytes += entry.commands().length();
     }

@@ -1,5 +1,6 @@
 package io.oncefs.master.core.salvage;
 
+import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkIndex;
@@ -121,7 +122,7 @@ public final class Salvage {
               file.id(),
               new SalvageRow(Kind.COMPLETED, file.id(), chunk.start()));
         }
-        return tails.link(file, chunk.chunk(), replicas, chunk.capacity());
+        return link(file, chunk, replicas);
       }
     }
     if (index.isPlanned(chunk.chunk())) {
@@ -131,7 +132,21 @@ public final class Salvage {
     FileRow created =
         lostAndFound.create(
             new SalvageRow(Kind.DETACHED, chunk.file(), chunk.start()), options, nowMillis);
-    return tails.link(created, chunk.chunk(), replicas, chunk.capacity());
+    return link(created, chunk, replicas);
+  }
+
+  /**
+   * An adopted chunk keeps the offsets at which its appends were acknowledged, and belongs to only
+   * one file.
+   */
+  private Result link(FileRow file, Command.AdoptChunk chunk, List<Replica> replicas) {
+    Checks.invariant(
+        file.tail() == null && file.sealedLength() == chunk.start(),
+        "%s does not begin at the end of %s",
+        chunk.chunk(),
+        file.id());
+    Checks.invariant(index.row(chunk.chunk()) == null, "%s is adopted twice", chunk.chunk());
+    return tails.link(file, chunk.chunk(), replicas, chunk.capacity());
   }
 
   /** A restore below feature level 9 has not marked the chunks that it found freed. */

@@ -1,5 +1,6 @@
 package io.oncefs.master.leader.salvage;
 
+import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
@@ -178,6 +179,7 @@ final class FoundChunks {
   }
 
   private void onInspected(Found chunk, Replica replica, @Nullable ChunkReply reply) {
+    Checks.invariant(calls > 0, "the inspection of %s was answered twice", chunk.id);
     calls--;
     ChunkDescription description =
         reply instanceof ChunkReply.Inspected inspected ? inspected.description() : null;

@@ -1,5 +1,6 @@
 package io.oncefs.master.leader.salvage;
 
+import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.StoreId;
@@ -70,7 +71,9 @@ public final class Salvager implements LostChunks {
   /** The chunks whose place in their file a later chunk has taken. */
   private final Set<ChunkId> replaced = new HashSet<>();
 
+  /** The number of chains that are being worked on. Each has one proposal or one seal in flight. */
   private int running;
+
   private boolean ending;
   private boolean ended;
 
@@ -276,6 +279,9 @@ public final class Salvager implements LostChunks {
 
   /** Sorts the chunks by file. A small file that was put names the root, and has only one chunk. */
   private void plan() {
+    Checks.invariant(
+        running == 0 && chains.isEmpty(),
+        "a second plan could adopt the chunks of a file out of order");
     Map<FileId, Deque<Found>> byFile = new LinkedHashMap<>();
     Map<Place, ChunkId> latest = new HashMap<>();
     replaced.clear();
@@ -305,6 +311,11 @@ public final class Salvager implements LostChunks {
 
   private void adopt(Deque<Found> chain) {
     Found chunk = chain.getFirst();
+    Checks.invariant(running <= CHAINS_MAX, "%s chains are adopted at once", running);
+    Checks.invariant(
+        chain.size() == 1 || chunk.id.compareTo(chain.getLast().id) < 0,
+        "%s would be adopted before an earlier chunk of its file",
+        chunk.id);
     environment
         .proposer()
         .propose(
@@ -336,6 +347,7 @@ public final class Salvager implements LostChunks {
 
   /** After a failure, the chain waits for the next tick. */
   private void resume(Deque<Found> chain, boolean succeeded) {
+    Checks.invariant(running > 0, "a chain was resumed twice");
     running--;
     if (!chain.isEmpty()) {
       chains.add(chain);

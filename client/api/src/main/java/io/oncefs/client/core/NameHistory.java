@@ -23,6 +23,9 @@ public final class NameHistory {
   /** A restore raises the ids by at least 2^32, and a promotion by at least 2^24. */
   private static final long ID_GAP_MAX = 1L << 16;
 
+  /** Ids that differ by less were issued without a restore or a promotion between them. */
+  private static final long JUMP_MIN = 1L << 23;
+
   /** Another producer has committed the lost sequences, or later ones. */
   private static final long REPLACED = -1;
 
@@ -60,6 +63,11 @@ public final class NameHistory {
     public boolean isContradictedBy(Acknowledged last) {
       return last.sequence < sequence
           || (last.sequence == sequence && id != 0 && last.id != 0 && last.id != id);
+    }
+
+    /** Returns whether a restore or a promotion may lie between this commit and a later one. */
+    public boolean maySpanLoss(Acknowledged later) {
+      return id != 0 && later.id != 0 && Math.abs(later.id - id) >= JUMP_MIN;
     }
 
     /** Returns whether the masters must find it by its id, unless they have lost it. */
@@ -142,8 +150,9 @@ public final class NameHistory {
             + sequence
             + " of "
             + name
-            + " is refused, because a restore or a failover has taken back transactions up to"
-            + " sequence "
+            + " is refused, because a restore or a failover "
+            + (reached == REPLACED ? "may have" : "has")
+            + " taken back transactions up to sequence "
             + lostTo
             + (reached == REPLACED ? ", and another producer has committed since" : "")
             + "; read the name's last sequence, and rewind the producer to continue after "

@@ -155,7 +155,7 @@ public final class NamedTransactions {
                 found.sequence() <= committed.sequence()
                         || NameHistory.areClose(found.id(), committed.id())
                     ? completedFuture(committed.isContradictedBy(found))
-                    : isMissing(committed, asked, true));
+                    : mayBeReplaced(committed, found, asked));
     return commitLost.thenAcceptBoth(
         isMissing(prepared, asked, false),
         (noCommit, noPrepared) -> {
@@ -163,6 +163,17 @@ public final class NamedTransactions {
             onLost(name, noCommit ? committed : prepared, last.join());
           }
         });
+  }
+
+  /**
+   * A commit that another producer has overtaken counts as lost if nothing can prove that it has
+   * survived a jump of the ids.
+   */
+  private CompletableFuture<Boolean> mayBeReplaced(
+      Acknowledged committed, Acknowledged last, ClusterId asked) {
+    return committed.isKeptBy(asked, clock.wallMillis())
+        ? isMissing(committed, asked, true)
+        : completedFuture(committed.maySpanLoss(last));
   }
 
   private synchronized void onLost(String name, Acknowledged lost, Acknowledged last) {

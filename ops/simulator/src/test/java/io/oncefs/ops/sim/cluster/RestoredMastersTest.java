@@ -1,10 +1,14 @@
 package io.oncefs.ops.sim.cluster;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Appended;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.NamedTransactions;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
@@ -16,6 +20,8 @@ import io.oncefs.ops.sim.SimReader;
 import io.oncefs.ops.sim.Simulation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.runtime.sim.FailOnFault;
@@ -24,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,6 +140,32 @@ class RestoredMastersTest {
     assertFalse(appended.isDone());
     cluster.network.heal();
     assertEquals(RECORD_BYTES, await(appended).offset());
+  }
+
+  @Test
+  void aProducerIsToldOfAnOvertakenCommitThatItCannotLookUp() {
+    backUp();
+    // This producer does not know which cluster has the commit, as after a failover.
+    NamedTransactions producer = newClient().session().namedTransactions();
+    producer.onReported(commit(client, 1));
+    restore();
+    assertEquals(2, commit(newClient(), 2).sequence());
+
+    CompletionException refused =
+        assertThrows(CompletionException.class, () -> await(producer.begin("name", 3, 60_000)));
+    assertEquals(Failure.Kind.ROLLED_BACK, OperationFailed.failureOf(refused).kind());
+    assertEquals(2, await(producer.lastSequence("name")));
+    assertEquals(3, await(producer.begin("name", 3, 60_000)).status().sequence());
+  }
+
+  private TransactionStatus commit(SimClient by, long sequence) {
+    long id = await(by.session().namedTransactions().begin("name", sequence, 60_000)).status().id();
+    return await(
+            by.session()
+                .change(
+                    request -> new TransactionChange.CommitTransaction(request, id, List.of()),
+                    MasterReply.Transaction.class))
+        .status();
   }
 
   private void assertAppendsAfterTheFirstRecord() {

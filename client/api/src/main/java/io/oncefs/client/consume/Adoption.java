@@ -45,8 +45,13 @@ final class Adoption {
    * The new position in a file, and the old one that it continues, if any.
    *
    * @param whole whether the file is known to have all unread records of the old position's file
+   * @param assumed whether only the path suggests that the file has the bytes that were read
    */
-  private record Match(Position position, @Nullable Position old, boolean whole) {}
+  private record Match(Position position, @Nullable Position old, boolean whole, boolean assumed) {
+    Match(Position position, @Nullable Position old, boolean whole) {
+      this(position, old, whole, false);
+    }
+  }
 
   /**
    * What is known of how a copy was made.
@@ -188,14 +193,13 @@ final class Adoption {
     Position position = start.since(old.sinceMillis()).at(offset, copy.measurement().revisions());
     boolean mayBeShifted =
         !origin.keepsOffsets() && old.originalId() != start.originalId() && offset > 0;
-    CompletableFuture<Optional<Match>> unverified =
-        completedFuture(
-            mayBeShifted && offset < old.offset()
-                ? Optional.empty()
-                : Optional.of(new Match(position, old, old.complete())));
+    CompletableFuture<Optional<Match>> withoutOriginal =
+        mayBeShifted && offset < old.offset()
+            ? completedFuture(Optional.empty())
+            : byChecksum(old, position, copy);
     CompletableFuture<Optional<Match>> compared =
         old.key().cluster() != context.cluster()
-            ? unverified
+            ? withoutOriginal
             : MeasuredFile.open(context.session(), old.file())
                 .thenCompose(
                     original ->
@@ -203,12 +207,29 @@ final class Adoption {
                             ? completedFuture(Optional.empty())
                             : withinClone(old, original, position, copy)
                                 .thenCompose(within -> compare(old, original, within, copy)));
-    return Steps.recover(compared, UNREACHABLE, () -> unverified)
+    return Steps.recover(compared, UNREACHABLE, () -> withoutOriginal)
         .thenCompose(
             match ->
                 match
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(() -> firstThatFits(start, copy, origin, candidates)));
+  }
+
+  /** Returns no match if the copy contradicts the checksum of the old position. */
+  private CompletableFuture<Optional<Match>> byChecksum(
+      Position old, Position position, MeasuredFile copy) {
+    boolean related =
+        position.offset() == 0
+            || old.originalId() == position.originalId()
+            || old.equals(sources.get(position.file()));
+    Position checked = position.offset() == old.offset() ? position.with(old.checksum()) : position;
+    return copy.matches(checked)
+        .thenApply(
+            same ->
+                same.orElse(true)
+                    ? Optional.of(
+                        new Match(checked, old, old.complete(), same.isEmpty() && !related))
+                    : Optional.empty());
   }
 
   /**
@@ -250,7 +271,10 @@ final class Adoption {
                   whole && unchanged < Math.min(kept.length(), position.offset())
                       ? position.at(unchanged, copy.measurement().revisions())
                       : position;
-              return same ? Optional.of(new Match(next, old, whole)) : Optional.empty();
+              boolean unmoved = next.offset() == old.offset() && unchanged == old.offset();
+              return same
+                  ? Optional.of(new Match(next.with(unmoved ? old.checksum() : null), old, whole))
+                  : Optional.empty();
             });
   }
 
@@ -283,6 +307,10 @@ final class Adoption {
               + (each.old() == null
                   ? " has no position, and is read from its start"
                   : " continues at offset " + each.position().offset())
+              + (each.assumed()
+                  ? "; check that offset, because only the path says that this file is the one that"
+                      + " was read"
+                  : "")
               + (each.whole()
                   ? ""
                   : "; its original may have further records, which are not read"));

@@ -44,6 +44,9 @@ record Cursor(
 
   static final String MAGIC = "oncefs-cursor ";
 
+  /** Begins the note with the checksum of the position in the line before. */
+  private static final String CHECKSUM = CursorNotes.PREFIX + "crc ";
+
   private static final String VERSION = "1";
   private static final Pattern COMMIT = Pattern.compile("commit ([1-9]\\d*) (-?\\d+)");
 
@@ -90,7 +93,14 @@ record Cursor(
     text.append(MAGIC).append(VERSION).append(' ').append(header.framing().text()).append('\n');
     text.append("name ").append(header.stem()).append('\n');
     text.append("input ").append(header.input()).append('\n');
-    return commit(text, new Changes(positions, List.of()), notes, sequence, millis);
+    byte[] whole =
+        commit(new StringBuilder(text), new Changes(positions, List.of()), notes, sequence, millis);
+    if (whole.length <= CHECKPOINT_BYTES_MAX) {
+      return whole;
+    }
+    // The checksums must not lower the number of files that a consumer can have.
+    List<Position> bare = positions.stream().map(each -> each.with(null)).toList();
+    return commit(text, new Changes(bare, List.of()), notes, sequence, millis);
   }
 
   static byte[] changes(Changes changes, CursorNotes notes, long sequence, long millis) {
@@ -100,7 +110,13 @@ record Cursor(
   private static byte[] commit(
       StringBuilder text, Changes changes, CursorNotes notes, long sequence, long millis) {
     changes.dropped().forEach(each -> text.append("drop ").append(each.text()).append('\n'));
-    changes.moved().forEach(each -> text.append("at ").append(each.text()).append('\n'));
+    for (Position each : changes.moved()) {
+      text.append("at ").append(each.with(null).text()).append('\n');
+      Position.Checksum checksum = each.checksum();
+      if (checksum != null) {
+        text.append(CHECKSUM).append(checksum.text()).append('\n');
+      }
+    }
     text.append(notes.text());
     text.append("commit ").append(sequence).append(' ').append(millis).append('\n');
     return text.toString().getBytes(UTF_8);
@@ -129,6 +145,7 @@ record Cursor(
     long millis = 0;
     boolean hasGap = false;
     boolean committed = false;
+    String previous = "";
     try {
       while (lines.hasNext()) {
         String line = lines.next();
@@ -142,11 +159,20 @@ record Cursor(
           sequence = next;
           millis = Long.parseLong(commit.group(2));
           checkpointBytes = checkpointBytes == 0 ? seenBytes : checkpointBytes;
+        } else if (line.startsWith(CHECKSUM)) {
+          Position position = Position.parse(afterKeyword(previous));
+          if (position == null) {
+            return null;
+          }
+          positions.put(
+              position.key(),
+              position.with(Position.Checksum.parse(line.substring(CHECKSUM.length()))));
         } else if (line.startsWith(CursorNotes.PREFIX)) {
           notes = notes.read(line, unvouched::add);
         } else if (!apply(line, positions) || positions.size() > POSITIONS_MAX) {
           return null;
         }
+        previous = line;
       }
       return !committed
           ? null

@@ -154,7 +154,8 @@ final class FileLookup {
 
   /**
    * After a restore of the masters, the chunks that the salvage puts back begin a new revision.
-   * They differ from later appends by their ids, which are from before the restore.
+   * They differ from later appends by their ids, which are from before the restore. The lost
+   * masters may have replaced the bytes that were read, so the checksum must match too.
    */
   private CompletableFuture<Boolean> isSalvaged(Measurement measurement) {
     long offset = probe.position().offset();
@@ -177,7 +178,8 @@ final class FileLookup {
                             each.wasAppendedTo(id)
                                 && each.start() >= found.start()
                                 && found.number() - each.description().chunk().value()
-                                    > RESTORE_GAP_MIN));
+                                    > RESTORE_GAP_MIN))
+        .thenCombine(file().matches(probe.position()), (old, same) -> old && same.orElse(true));
   }
 
   /** A file is restored if it is marked so, or if it shares chunks with a file that it replaces. */

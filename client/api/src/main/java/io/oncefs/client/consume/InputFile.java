@@ -397,7 +397,7 @@ final class InputFile {
   /** Gives the positions the revisions that the same bytes have now. */
   private void renumber() {
     Range planned = bound.planned();
-    position = at(position.offset());
+    position = at(position.offset()).with(position.checksum());
     if (planned != null) {
       bound =
           new Bound(
@@ -546,7 +546,7 @@ final class InputFile {
       RecordScanner.Step step =
           scanner.next(position.offset(), result.uncountedBytesMax(), readBytes);
       if (step instanceof RecordScanner.Found record) {
-        Position next = at(record.end());
+        Position next = at(record.end()).with(scanner.checksum(position.offset(), record));
         position = result.offer(path(), position, next, record.value()) ? next : position;
       } else if (step instanceof RecordScanner.Blank blank) {
         position = at(blank.end());

@@ -6,6 +6,7 @@ import io.oncefs.client.core.RecordEnds;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A measurement, with a reader that never returns bytes of a later revision. */
@@ -29,6 +30,23 @@ record MeasuredFile(FileReadSession reader, Measurement measurement) {
                 reader,
                 new Measurement(
                     first, length, reader.revisions(), reader.isFinished(), RecordEnds.NONE)));
+  }
+
+  /**
+   * Returns whether the bytes before a position have its checksum; empty if it has none, or the
+   * file lacks those offsets.
+   */
+  CompletableFuture<Optional<Boolean>> matches(Position position) {
+    Position.Checksum expected = position.checksum();
+    long end = position.offset();
+    if (expected == null
+        || end > measurement.length()
+        || end - expected.count() < measurement.firstOffset()) {
+      return completedFuture(Optional.empty());
+    }
+    return read(end - expected.count(), end)
+        .thenApply(
+            bytes -> Optional.of(Position.Checksum.of(bytes, 0, bytes.length).equals(expected)));
   }
 
   /** Reads the bytes between two offsets. */

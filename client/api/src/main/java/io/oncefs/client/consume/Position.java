@@ -3,6 +3,7 @@ package io.oncefs.client.consume;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.file.Revisions;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param complete whether the file is finished or has left the input, and nothing more is to be
  *     read
  * @param name the file's last known path below the input; empty if the input is the file itself
+ * @param checksum that of the last bytes that were read; null if no record has led to the offset
  */
 public record Position(
     Key key,
@@ -23,7 +25,48 @@ public record Position(
     long revision,
     long sinceMillis,
     boolean complete,
-    String name) {
+    String name,
+    @Nullable Checksum checksum) {
+
+  /** Creates a position without a checksum. */
+  public Position(
+      Key key,
+      long originalId,
+      long offset,
+      long revision,
+      long sinceMillis,
+      boolean complete,
+      String name) {
+    this(key, originalId, offset, revision, sinceMillis, complete, name, null);
+  }
+
+  /**
+   * The CRC-32C of some bytes before an offset. It recognizes them where ids and revisions cannot.
+   */
+  public record Checksum(int count, int crc) {
+    static final int COUNT_MAX = 256;
+
+    /** Covers the end of a range. */
+    static Checksum of(byte[] bytes, int from, int to) {
+      int count = Math.min(COUNT_MAX, to - from);
+      CRC32C crc = new CRC32C();
+      crc.update(bytes, to - count, count);
+      return new Checksum(count, (int) crc.getValue());
+    }
+
+    String text() {
+      return count + ":" + Integer.toHexString(crc);
+    }
+
+    static Checksum parse(String text) {
+      String[] fields = text.split(":", 2);
+      int count = Integer.parseInt(fields[0]);
+      if (fields.length < 2 || count < 1 || count > COUNT_MAX) {
+        throw new NumberFormatException("a checksum is malformed");
+      }
+      return new Checksum(count, Integer.parseUnsignedInt(fields[1], 16));
+    }
+  }
 
   /**
    * Identifies a file. Ids alone do not, because each cluster has its own.
@@ -68,15 +111,22 @@ public record Position(
   }
 
   Position since(long millis) {
-    return new Position(key, originalId, offset, revision, millis, complete, name);
+    return new Position(key, originalId, offset, revision, millis, complete, name, checksum);
   }
 
   Position withComplete(boolean newComplete) {
-    return new Position(key, originalId, offset, revision, sinceMillis, newComplete, name);
+    return new Position(
+        key, originalId, offset, revision, sinceMillis, newComplete, name, checksum);
   }
 
   Position foundAs(Key newKey, String newName) {
-    return new Position(newKey, originalId, offset, revision, sinceMillis, complete, newName);
+    return new Position(
+        newKey, originalId, offset, revision, sinceMillis, complete, newName, checksum);
+  }
+
+  Position with(@Nullable Checksum newChecksum) {
+    return new Position(
+        key, originalId, offset, revision, sinceMillis, complete, name, newChecksum);
   }
 
   /**
@@ -112,16 +162,18 @@ public record Position(
         Long.toString(offset),
         Long.toString(revision),
         Long.toString(sinceMillis),
-        complete ? "complete" : "open",
+        (complete ? "complete" : "open") + (checksum == null ? "" : ":" + checksum.text()),
         "/" + name);
   }
 
   /** Returns the position that {@link #text} has written, or null if the text is something else. */
   public static @Nullable Position parse(String text) {
     String[] fields = text.split(" ", 8);
-    if (fields.length < 8
-        || !(fields[6].equals("complete") || fields[6].equals("open"))
-        || !fields[7].startsWith("/")) {
+    if (fields.length < 8 || !fields[7].startsWith("/")) {
+      return null;
+    }
+    String[] state = fields[6].split(":", 2);
+    if (!state[0].equals("complete") && !state[0].equals("open")) {
       return null;
     }
     try {
@@ -132,8 +184,9 @@ public record Position(
               Long.parseLong(fields[3]),
               Long.parseLong(fields[4]),
               Long.parseLong(fields[5]),
-              fields[6].equals("complete"),
-              fields[7].substring(1));
+              state[0].equals("complete"),
+              fields[7].substring(1),
+              state.length == 1 ? null : Checksum.parse(state[1]));
       return parsed.offset < 0 ? null : parsed;
     } catch (NumberFormatException malformed) {
       return null;

@@ -215,6 +215,12 @@ final class RecordScanner {
     return last;
   }
 
+  /** Returns the checksum for the end of what the last step has {@link Found} at a position. */
+  Position.Checksum checksum(long position, Found found) {
+    return Position.Checksum.of(
+        buffer, (int) Math.max(0, position - start), (int) (found.end() - start));
+  }
+
   /** Takes the bytes that the last step has asked for. */
   void onBytes(long position, long offset, List<Slice> bytes) {
     if (offset == bufferEnd()) {

@@ -111,7 +111,11 @@ class CursorTest {
               random.nextLong(99),
               random.nextLong(),
               random.nextBoolean(),
-              names.get(random.nextInt(names.size())));
+              names.get(random.nextInt(names.size())),
+              random.nextBoolean()
+                  ? null
+                  : new Position.Checksum(1 + random.nextInt(256), random.nextInt()));
+      assertEquals(moved, Position.parse(moved.text()));
       model.remove(dropped);
       model.put(moved.key(), moved);
       file.writeBytes(

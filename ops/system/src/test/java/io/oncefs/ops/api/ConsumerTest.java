@@ -27,6 +27,7 @@ import io.oncefs.client.Retention;
 import io.oncefs.client.Trimmed;
 import io.oncefs.client.Truncated;
 import io.oncefs.ops.testbed.TestCluster;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -506,5 +507,24 @@ class ConsumerTest {
     fs.setRetention("/lag", Retention.ofAge(Duration.ofSeconds(30)));
     CLUSTER.write("/lag/b", "z\n");
     await().until(() -> info("/lag").retentionUsed() > 0.01);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAdoptedFileWithoutItsOriginalMustHaveTheBytesThatWereRead(boolean same)
+      throws IOException {
+    String input = "/replaced-" + same;
+    CLUSTER.write(input + "/a", "1\n2\n");
+    drain(fs.consumer("c", input));
+    fs.delete(input + "/a", false);
+    fs.emptyTrash(input);
+    fs.newFile(input + "/a")
+        .put(new ByteArrayInputStream((same ? "1\n2\n3\n" : "7\n8\n9\n").getBytes(UTF_8)));
+
+    fs.consumers().adopt(cursor(input), input, false);
+
+    assertEquals(
+        same ? List.of("3") : List.of("7", "8", "9"),
+        drain(fs.consumer("c", input, ConsumerOptions.DEFAULT.skipLost(true))));
   }
 }

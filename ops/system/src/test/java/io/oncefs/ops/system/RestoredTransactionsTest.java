@@ -1,12 +1,18 @@
 package io.oncefs.ops.system;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.FileSettings;
+import io.oncefs.client.InputPosition;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.RecordInput;
+import io.oncefs.client.RecordReader;
 import io.oncefs.client.Transaction;
+import io.oncefs.client.Truncated;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.Ports;
 import java.io.IOException;
@@ -36,16 +42,18 @@ class RestoredTransactionsTest {
   }
 
   @Test
-  void aProducerThatRewindsToItsLastSequenceDoublesNothing() throws Exception {
+  void aProducerThatRewindsDoublesNothingAndAReaderSkipsNothing() throws Exception {
     Ports ports = new Ports();
     int port = ports.freeRange(3);
     String master = "127.0.0.1:" + port;
     String data = Path.of(home(), "master-" + port).toString();
     Path backups = directory.resolve("backups");
+    InputPosition kept;
+    InputPosition replaced;
     ok("bootstrap-quorum", "--cluster", "t", "--dir", home(), master);
     ok("add-chunkserver", "--dir", home(), "--port", Integer.toString(ports.freeRange(3)));
     try (OnceFs fs = OnceFs.connect(master)) {
-      for (String each : List.of("/open", "/sealed", "/untouched")) {
+      for (String each : List.of("/open", "/sealed", "/untouched", "/kept", "/replaced", "/part")) {
         fs.create(each, new FileSettings(1, 1, 0));
       }
       fs.append("/untouched", "1".getBytes(UTF_8));
@@ -54,6 +62,16 @@ class RestoredTransactionsTest {
       produce(fs, 6);
       fs.append("/untouched", "2".getBytes(UTF_8));
       fs.setModifiedTime("/sealed", 1);
+
+      fs.append("/kept", "a\n".getBytes(UTF_8));
+      kept = endOf(fs, "/kept");
+      fs.append("/part", "a\n".getBytes(UTF_8));
+      fs.concat("/replaced", List.of("/part"));
+      replaced = endOf(fs, "/replaced");
+      fs.truncate("/replaced", 0);
+      for (String each : List.of("/kept", "/replaced")) {
+        fs.append(each, "b\nc\n".getBytes(UTF_8));
+      }
     }
     ok("stop", "--dir", home(), "master-" + port);
     Files.move(Path.of(data), directory.resolve("lost"));
@@ -77,7 +95,26 @@ class RestoredTransactionsTest {
       assertEquals(
           List.of("12345678", "12345678", "12"),
           List.of(text(fs, "/open"), text(fs, "/sealed"), text(fs, "/untouched")));
+
+      assertEquals("b", readAfter(fs, "/kept", kept));
+      assertEquals("b\nc\n", text(fs, "/replaced"));
+      assertThrows(Truncated.class, () -> readAfter(fs, "/replaced", replaced));
     }
+  }
+
+  private static InputPosition endOf(OnceFs fs, String path) throws IOException {
+    RecordInput input = fs.records(path, ConsumerOptions.DEFAULT);
+    RecordReader reader = input.reader();
+    reader.assign(input.start().get(0), Long.MAX_VALUE);
+    assertEquals(1, reader.poll(Duration.ZERO).size());
+    return InputPosition.parse(reader.positions().get(0).toString());
+  }
+
+  private static String readAfter(OnceFs fs, String path, InputPosition position)
+      throws IOException {
+    RecordReader reader = fs.records(path, ConsumerOptions.DEFAULT).reader();
+    reader.assign(position, Long.MAX_VALUE);
+    return reader.poll(Duration.ZERO).get(0).text();
   }
 
   private static void produce(OnceFs fs, long through) throws IOException {

@@ -72,6 +72,8 @@ onePerNode: true
 master:
   # 1, 3 or 5. It cannot be changed after the installation.
   replicas: 3
+  # If true, new pods start no master, so that you can restore the metadata in one of them.
+  maintenance: false
   storage: 20Gi
   storageClass: ""
   resources:

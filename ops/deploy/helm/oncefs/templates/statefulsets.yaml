@@ -4,6 +4,7 @@
 {{- $selector := include "oncefs.selector" (list $ $role) }}
 {{- $scheme := ternary "HTTPS" "HTTP" $.Values.tls.enabled }}
 {{- $disks := until (int ($values.disks | default 1)) }}
+{{- $maintenance := and (eq $role "master") $.Values.master.maintenance }}
 {{- $secrets := dict }}
 {{- if and $.Values.tls.enabled (eq $role "master") }}
 {{- $secrets = dict "master" $.Values.tls.masterSecret "admin" $.Values.tls.adminSecret }}
@@ -67,7 +68,7 @@ spec:
         - name: {{ $role }}
           image: {{ printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.AppVersion | toString) | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
-          args: [{{ $role }}]
+          args: [{{ if $maintenance }}maintenance{{ else }}{{ $role }}{{ end }}]
           env:
             - name: POD_NAME
               valueFrom:
@@ -100,6 +101,7 @@ spec:
               containerPort: {{ $port }}
             - name: admin
               containerPort: {{ add $port 2 }}
+          {{- if not $maintenance }}
           startupProbe:
             httpGet: {path: /livez, port: admin, scheme: {{ $scheme }}}
             periodSeconds: 5
@@ -110,6 +112,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          {{- end }}
           readinessProbe:
             httpGet: {path: /readyz, port: admin, scheme: {{ $scheme }}}
             periodSeconds: 5

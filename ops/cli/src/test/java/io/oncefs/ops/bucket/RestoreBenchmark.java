@@ -39,6 +39,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -92,7 +93,8 @@ public final class RestoreBenchmark {
 
   private static void measure(ArchiveConfig config, int objects, Path target) throws IOException {
     Host host = new RealHost(new HaltOnFault());
-    try (ArchiveStore store = config.openForRestore(CLUSTER, System.err::println)) {
+    Consumer<String> progress = System.err::println;
+    try (ArchiveStore store = config.openForRestore(CLUSTER, progress)) {
       long began = host.clock().nanos();
       MetadataRestore.Restored restored =
           new MetadataRestore(CLUSTER, "127.0.0.1:9641", 0, false, host)
@@ -125,9 +127,7 @@ public final class RestoreBenchmark {
                 CommandLog.class.getClassLoader(),
                 new Class<?>[] {CommandLog.class},
                 (proxy, method, values) ->
-                    method.getName().equals("isReadyLeader")
-                        ? Boolean.TRUE
-                        : entry((Long) values[0]));
+                    method.getName().equals("isReadyLeader") ? true : entry((Long) values[0]));
     ArchiveSettings settings =
         new ArchiveSettings(store, 100, NEVER_MILLIS, NEVER_MILLIS, 1 << 20, Integer.MAX_VALUE);
     try (TableStore tables = MemoryTables.create();

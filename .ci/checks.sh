@@ -36,7 +36,7 @@ maven() {
 # The seconds to allow for the stage maven on a slow machine, and for each check beside another. Only their ratios matter.
 maven_seconds=1830
 rotation=(
-  lost_masters:450 release:500 interop-hadoop:300 mutant-0:300 system-clients:350 encryption:600 interop-spark3:110
+  lost_masters:450 release:500 interop-hadoop:300 mutant-0:300 system-clients:350 encryption:750 interop-spark3:110
   interop-flink:450 mutant-1:300 upgrade:600 interop-streams:250 interop-spark:200 mutant-2:300 switchover:400
   system-others:350 interop-s3:350 modules:700 mutant-3:300 spark_source:450 interop-kafka:550 system-security:450
   mutant-4:300
@@ -62,7 +62,7 @@ interop() { run_maven surefire:test -Pinterop -pl "ops/interop/$1" -DexcludedGro
 full_test() { run_maven surefire:test -Pinterop,full -pl "ops/interop/$1" "-Dtest=$2" -DfailIfNoTests; }
 
 lost_masters() { full_test s3 LostMastersTest; }
-encryption() { full_test s3 EncryptedImagesTest; }
+encryption() { full_test s3 EncryptedImagesTest,VaultTokenTest; }
 switchover() { full_test kafka MirrorFailoverTest#everyRecordIsStoredOnceThroughSwitchoversAFailoverAndAReversal; }
 spark_source() { full_test spark DriverKillTest,StreamOptionsTest; }
 

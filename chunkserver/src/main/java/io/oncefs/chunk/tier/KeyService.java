@@ -1,5 +1,6 @@
 package io.oncefs.chunk.tier;
 
+import io.oncefs.protocol.tier.KeyStatus;
 import io.oncefs.protocol.tier.KeyVersion;
 import java.io.IOException;
 import javax.crypto.SecretKey;
@@ -14,6 +15,11 @@ public interface KeyService {
 
   /** Returns the secret of a data key that {@link #generate} has made with the same version. */
   SecretKey unwrap(KeyVersion key, String wrapped) throws KeyUnavailable;
+
+  /** Says why a key that works will soon be unavailable, or returns an empty string. */
+  default String warning(KeyVersion key) throws KeyUnavailable {
+    return "";
+  }
 
   /**
    * The key of one image.
@@ -34,8 +40,19 @@ public interface KeyService {
   final class KeyUnavailable extends IOException {
     private static final long serialVersionUID = 1L;
 
+    private final KeyStatus.Cause kind;
+
     public KeyUnavailable(KeyVersion key, String problem) {
+      this(key, problem, KeyStatus.Cause.UNKNOWN);
+    }
+
+    public KeyUnavailable(KeyVersion key, String problem, KeyStatus.Cause kind) {
       super(key + " is unavailable: " + problem);
+      this.kind = kind;
+    }
+
+    public KeyStatus.Cause kind() {
+      return kind;
     }
   }
 }

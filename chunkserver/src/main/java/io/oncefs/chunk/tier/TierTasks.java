@@ -161,9 +161,13 @@ public final class TierTasks {
       if (probe.encrypts()) {
         keyring.service().generate(probe.key());
       }
-      return new ChunkReply.Done();
+      String warning = probe.detailed() ? keyring.service().warning(probe.key()) : "";
+      return warning.isEmpty() ? new ChunkReply.Done() : new ChunkReply.Texts(List.of(warning));
     } catch (KeyService.KeyUnavailable missing) {
-      return refusal(missing);
+      return probe.detailed()
+          ? new Refused(
+              Code.UNAVAILABLE, missing.kind().detail(), String.valueOf(missing.getMessage()))
+          : refusal(missing);
     }
   }
 

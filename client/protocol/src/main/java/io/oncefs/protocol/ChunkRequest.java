@@ -602,9 +602,13 @@ public sealed interface ChunkRequest {
    *
    * @param check a wrapped data key that it must unwrap; empty if there is none
    * @param encrypts whether it must also be able to make a new data key
+   * @param detailed whether the reply may be {@link ChunkReply.Texts} with a warning, and a refusal
+   *     may have the detail of any {@link io.oncefs.protocol.tier.KeyStatus.Cause}. Masters of
+   *     version 0.3.0 understand neither.
    */
   @SentBy(MASTER)
-  record ProbeKey(KeyVersion key, String check, boolean encrypts) implements ChunkRequest {
+  record ProbeKey(KeyVersion key, String check, boolean encrypts, boolean detailed)
+      implements ChunkRequest {
     @Override
     public ChunkId chunk() {
       return new ChunkId(1);

@@ -64,7 +64,7 @@ final class SampleTierMessages {
         new ChunkRequest.ListImages(TIER, IMAGE.name(), 500),
         new ChunkRequest.UploadImage(TIER, IMAGE, END, ENCODING),
         new ChunkRequest.DescribeImage(LOCATION.withEncoding(ImageEncoding.UNKNOWN)),
-        new ChunkRequest.ProbeKey(KEY, "wrapped", true),
+        new ChunkRequest.ProbeKey(KEY, "wrapped", true, true),
         new ChunkRequest.VerifyImage(LOCATION),
         new ChunkRequest.RecallImage(LOCATION),
         new ChunkRequest.EncodeImage(STRIPE),
@@ -135,7 +135,14 @@ final class SampleTierMessages {
             6,
             true,
             List.of("other"),
-            List.of(new KeyStatus(KEY, KeyStatus.State.RETIRED, 7, "it is missing"))),
+            List.of(
+                new KeyStatus(
+                    KEY,
+                    KeyStatus.State.RETIRED,
+                    7,
+                    "it is missing",
+                    KeyStatus.Cause.LOST,
+                    "it expires"))),
         new MasterReply.Chunk(
             new ChunkInfo(
                 cold, END, null, "archive", List.of(), new ChunkInfo.Image(99, ENCODING))),

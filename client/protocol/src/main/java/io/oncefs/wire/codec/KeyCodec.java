@@ -49,12 +49,13 @@ final class KeyCodec {
         .setKey(write(probe.key()))
         .setCheck(probe.check())
         .setEncrypts(probe.encrypts())
+        .setDetailed(probe.detailed())
         .build();
   }
 
   static ChunkRequest.ProbeKey read(ProbeKeyRequest from) {
     return new ChunkRequest.ProbeKey(
-        read(from.getKey()), wrapped(from.getCheck()), from.getEncrypts());
+        read(from.getKey()), wrapped(from.getCheck()), from.getEncrypts(), from.getDetailed());
   }
 
   static ChangeKeyProto write(ChangeKey change) {
@@ -79,6 +80,8 @@ final class KeyCodec {
         .setState(KeyStatusProto.State.valueOf(status.state().name()))
         .setChunks(status.chunks())
         .setError(FieldChecks.clipped(status.error()))
+        .setCause(status.cause().detail())
+        .setWarning(FieldChecks.clipped(status.warning()))
         .build();
   }
 
@@ -87,6 +90,8 @@ final class KeyCodec {
         read(from.getKey()),
         KeyStatus.State.valueOf(from.getState().name()),
         from.getChunks(),
-        FieldChecks.text(Limits.TEXT_BYTES_MAX, "error", from.getError()));
+        FieldChecks.text(Limits.TEXT_BYTES_MAX, "error", from.getError()),
+        KeyStatus.Cause.of(from.getCause()).orElse(KeyStatus.Cause.UNKNOWN),
+        FieldChecks.text(Limits.TEXT_BYTES_MAX, "warning", from.getWarning()));
   }
 }

@@ -3,13 +3,14 @@ package io.oncefs.ops.daemon;
 import io.oncefs.chunk.ChunkConfig;
 import io.oncefs.chunk.ChunkServer;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.chunk.tier.KeyService;
 import io.oncefs.ops.bucket.S3BucketClient;
 import io.oncefs.ops.http.view.ReadinessCheck;
 import io.oncefs.ops.keys.ConfiguredKeys;
 import io.oncefs.ops.keys.KeySettings;
+import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DirectoryInUse;
+import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +29,8 @@ final class Disks {
 
   private final List<Disk> all;
   private final S3BucketClient buckets;
-  private final KeyService keys;
+  private final ConfiguredKeys keys;
+  private final EventLoop tokenRenewal;
   private final FaultHandler faults;
   private final Consumer<String> onRejected;
 
@@ -40,6 +42,7 @@ final class Disks {
     this.all = configs.stream().map(Disk::new).toList();
     this.buckets = new S3BucketClient(configs.get(0).node().tiers());
     this.keys = new ConfiguredKeys(keys, "");
+    this.tokenRenewal = new RealHost(faults).newLoop("vault-token");
     this.faults = faults;
     this.onRejected = onRejected;
   }
@@ -55,6 +58,7 @@ final class Disks {
       List<ChunkConfig> configs, KeySettings keys, FaultHandler faults, Consumer<String> onRejected)
       throws IOException {
     Disks disks = new Disks(configs, keys, faults, onRejected);
+    disks.keys.renewTokenOn(disks.tokenRenewal);
     try {
       for (Disk each : disks.all) {
         disks.start(each);
@@ -159,6 +163,7 @@ final class Disks {
 
   void kill() {
     all.forEach(each -> each.server().ifPresent(ChunkServer::kill));
+    tokenRenewal.close();
   }
 
   void close() {
@@ -166,5 +171,6 @@ final class Disks {
       each.server().ifPresent(each.hasFailed() ? ChunkServer::kill : ChunkServer::close);
     }
     buckets.close();
+    tokenRenewal.close();
   }
 }

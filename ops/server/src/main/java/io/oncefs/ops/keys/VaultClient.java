@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Throwables;
 import io.oncefs.common.Printable;
+import io.oncefs.protocol.tier.KeyStatus;
 import io.oncefs.wire.security.PemFiles;
 import io.oncefs.wire.security.TrustedAuthorities;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -23,6 +25,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -31,12 +34,19 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the HTTP API of a transit engine. It reads the token file for each call, uses no proxy, and
- * follows no redirect. Thread-safe.
+ * Calls the HTTP API of a transit engine, and that of its own token. It reads the token file for
+ * each call, uses no proxy, and follows a standby's redirect to the active node. Thread-safe.
  */
 final class VaultClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final int ERROR_LENGTH_MAX = 200;
+
+  /**
+   * One redirect leads to the active node. A second one is needed if that has just stepped down.
+   */
+  private static final int REDIRECTS_MAX = 2;
+
+  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 307, 308);
 
   private final KeySettings settings;
   private final String fixedToken;
@@ -68,15 +78,32 @@ final class VaultClient {
     call("DELETE", path, HttpRequest.BodyPublishers.noBody());
   }
 
+  /** Returns the properties of a token. */
+  JsonNode lookUp(String token) throws IOException {
+    return call("GET", "auth/token/lookup-self", HttpRequest.BodyPublishers.noBody(), token)
+        .path("data");
+  }
+
+  /** Renews a token, and returns the seconds for which it is now valid. */
+  long renew(String token) throws IOException {
+    return call("POST", "auth/token/renew-self", HttpRequest.BodyPublishers.ofString("{}"), token)
+        .path("auth")
+        .path("lease_duration")
+        .asLong();
+  }
+
   private JsonNode call(String method, String path, HttpRequest.BodyPublisher body)
       throws IOException {
-    String target = settings.mount() + "/" + path;
+    return call(method, settings.mount() + "/" + path, body, token()).path("data");
+  }
+
+  private JsonNode call(String method, String target, HttpRequest.BodyPublisher body, String token)
+      throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(settings.address() + "/v1/" + target))
             .method(method, body)
             .timeout(TIMEOUT)
             .header("X-Vault-Request", "true");
-    String token = token();
     if (!token.isEmpty()) {
       request.header("X-Vault-Token", token);
     }
@@ -84,16 +111,30 @@ final class VaultClient {
       request.header("X-Vault-Namespace", settings.namespace());
     }
     HttpResponse<byte[]> response = send(request.build());
+    for (int followed = 0; REDIRECTS.contains(response.statusCode()); followed++) {
+      if (followed == REDIRECTS_MAX) {
+        throw failure(
+            "redirects more than " + REDIRECTS_MAX + " times; check the api_addr of its nodes");
+      }
+      response =
+          send(
+              request
+                  .uri(
+                      redirected(
+                          response.uri(), response.headers().firstValue("Location").orElse("")))
+                  .build());
+    }
     int status = response.statusCode();
     JsonNode answer = parse(response.body());
     JsonNode errors = answer.path("errors");
     if (status == 204
         || (status == 200 && answer.isObject())
         || (status == 404 && method.equals("GET") && errors.isArray() && errors.isEmpty())) {
-      return answer.path("data");
+      return answer;
     }
     String error = errors.path(0).asText().replaceAll("\\s+", " ").strip();
     throw failure(
+        causeOf(status, error),
         "answers "
             + target
             + " with HTTP "
@@ -103,6 +144,41 @@ final class VaultClient {
                 : ": "
                     + Printable.of(error.substring(0, Math.min(error.length(), ERROR_LENGTH_MAX))))
             + (status == 403 && fixedToken.isEmpty() ? "; check the token in " + tokenFile() : ""));
+  }
+
+  /** Returns where a redirect leads. The token and the data keys must not leave TLS. */
+  URI redirected(URI from, String location) throws IOException {
+    URI to;
+    try {
+      to = from.resolve(new URI(location));
+    } catch (URISyntaxException malformed) {
+      to = null;
+    }
+    if (to == null
+        || location.isEmpty()
+        || to.getHost() == null
+        || to.getUserInfo() != null
+        || to.getPort() > 65_535) {
+      throw failure("redirects to an invalid address; check the api_addr of its nodes");
+    } else if (!to.getScheme().equals("https") && !to.getScheme().equals(from.getScheme())) {
+      throw failure("redirects to an address without https; check the api_addr of its nodes");
+    }
+    return to;
+  }
+
+  /**
+   * The transit engine answers with 400 if it lacks a key or a version, or has another secret under
+   * that name. An answer without an error is not from Vault.
+   */
+  private static KeyStatus.Cause causeOf(int status, String error) {
+    if (status == 401 || status == 403 || error.contains("missing client token")) {
+      return KeyStatus.Cause.REFUSED;
+    } else if ((status == 400 || status == 404) && !error.isEmpty()) {
+      return KeyStatus.Cause.LOST;
+    }
+    return status >= 500 || status == 412 || status == 429
+        ? KeyStatus.Cause.OUTAGE
+        : KeyStatus.Cause.UNKNOWN;
   }
 
   private JsonNode parse(byte[] body) throws IOException {
@@ -121,7 +197,10 @@ final class VaultClient {
       return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException failed) {
       throw failure(
-          "cannot be reached"
+          (request.uri().toString().startsWith(settings.address() + "/")
+                  ? ""
+                  : "redirects to " + request.uri().getRawAuthority() + ", which ")
+              + "cannot be reached"
               + (failed.getCause() instanceof ConnectException
                   ? ""
                   : ": "
@@ -137,17 +216,21 @@ final class VaultClient {
   }
 
   private IOException failure(String problem) {
-    return new IOException("Vault at " + settings.address() + " " + problem);
+    return failure(KeyStatus.Cause.OUTAGE, problem);
   }
 
-  private String tokenFile() {
+  private IOException failure(KeyStatus.Cause cause, String problem) {
+    return new VaultFailure(cause, "Vault at " + settings.address() + " " + problem);
+  }
+
+  String tokenFile() {
     return settings.tokenFile().isEmpty()
         ? "oncefs.chunkserver.vault.token-file"
         : settings.tokenFile();
   }
 
   /** There may be no token, because a Vault proxy can add its own. */
-  private String token() throws IOException {
+  String token() throws IOException {
     String token = fixedToken;
     try {
       if (token.isEmpty() && !settings.tokenFile().isEmpty()) {

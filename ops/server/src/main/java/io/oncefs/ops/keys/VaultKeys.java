@@ -3,7 +3,9 @@ package io.oncefs.ops.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.chunk.tier.KeyService.DataKey;
 import io.oncefs.chunk.tier.KeyService.KeyUnavailable;
+import io.oncefs.protocol.tier.KeyStatus;
 import io.oncefs.protocol.tier.KeyVersion;
+import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Map;
@@ -15,19 +17,31 @@ final class VaultKeys implements KeyProvider {
   private static final int SECRET_BYTES = 32;
 
   private final VaultClient client;
+  private final VaultToken token;
   private final String location;
 
   /**
    * @param token is used instead of the token file, unless it is empty
    */
-  VaultKeys(KeySettings settings, String token) {
+  VaultKeys(KeySettings settings, String token, Clock clock) {
     this.client = new VaultClient(settings, token);
+    this.token = new VaultToken(client, clock);
     this.location = "Vault at " + settings.address();
   }
 
   @Override
   public String location() {
     return location;
+  }
+
+  /** See {@link VaultToken#maintain}. */
+  void maintainToken() {
+    token.maintain();
+  }
+
+  @Override
+  public String warning(KeyVersion key) {
+    return token.warning();
   }
 
   /** Unlike {@code encrypt}, the call {@code datakey} never creates a missing key. */
@@ -44,7 +58,8 @@ final class VaultKeys implements KeyProvider {
       }
       return new DataKey(secretIn(data), wrapped);
     } catch (IOException failed) {
-      throw new KeyUnavailable(key, String.valueOf(failed.getMessage()));
+      throw new KeyUnavailable(
+          key, String.valueOf(failed.getMessage()), VaultFailure.kindOf(failed));
     }
   }
 
@@ -55,12 +70,14 @@ final class VaultKeys implements KeyProvider {
   @Override
   public SecretKey unwrap(KeyVersion key, String wrapped) throws KeyUnavailable {
     if (!isOfVersion(wrapped, key)) {
-      throw new KeyUnavailable(key, "it is not in the key file, and it was not used in Vault");
+      throw new KeyUnavailable(
+          key, "it is not in the key file, and it was not used in Vault", KeyStatus.Cause.LOST);
     }
     try {
       return secretIn(client.post("decrypt/" + key.name(), Map.of("ciphertext", wrapped)));
     } catch (IOException failed) {
-      throw new KeyUnavailable(key, String.valueOf(failed.getMessage()));
+      throw new KeyUnavailable(
+          key, String.valueOf(failed.getMessage()), VaultFailure.kindOf(failed));
     }
   }
 

@@ -13,6 +13,7 @@ import io.oncefs.protocol.tier.KeyStatus;
 import io.oncefs.protocol.tier.KeyStatus.State;
 import io.oncefs.protocol.tier.KeyVersion;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,7 +40,7 @@ final class KeyMonitor {
   private static final int IN_FLIGHT_MAX = 4;
 
   private final TierContext context;
-  private final Map<KeyVersion, Map<StoreId, String>> failures = new HashMap<>();
+  private final Map<KeyVersion, Map<StoreId, Finding>> findings = new HashMap<>();
   private List<ChunkRequest.ProbeKey> probes = List.of();
   private List<ServerRow> servers = List.of();
 
@@ -48,6 +49,11 @@ final class KeyMonitor {
 
   private long roundDueNanos;
   private int inFlight;
+
+  /** What a chunkserver has last said about a version: either an error or a warning. */
+  private record Finding(String error, KeyStatus.Cause cause, String warning) {
+    static final Finding NONE = new Finding("", KeyStatus.Cause.UNKNOWN, "");
+  }
 
   KeyMonitor(TierContext context, long nowNanos) {
     this.context = context;
@@ -82,11 +88,11 @@ final class KeyMonitor {
     started = 0;
     probes = context.read(KeyMonitor::neededProbes);
     servers = probes.isEmpty() ? List.of() : context.liveServers();
-    failures
+    findings
         .keySet()
         .retainAll(probes.stream().map(ChunkRequest.ProbeKey::key).collect(Collectors.toSet()));
     Set<StoreId> live = servers.stream().map(ServerRow::store).collect(Collectors.toSet());
-    failures.values().forEach(each -> each.keySet().retainAll(live));
+    findings.values().forEach(each -> each.keySet().retainAll(live));
   }
 
   private static List<ChunkRequest.ProbeKey> neededProbes(RowSource rows) {
@@ -97,55 +103,66 @@ final class KeyMonitor {
       boolean newest = i + 1 == all.size() || !all.get(i + 1).key().name().equals(row.key().name());
       if (row.state() != State.DESTROYED && (newest || row.images() > 0)) {
         needed.add(
-            new ChunkRequest.ProbeKey(row.key(), row.check(), newest || row.check().isEmpty()));
+            new ChunkRequest.ProbeKey(
+                row.key(), row.check(), newest || row.check().isEmpty(), true));
       }
     }
     return needed;
   }
 
   private void record(KeyVersion key, ServerRow server, ChunkReply reply) {
-    Map<StoreId, String> byStore = failures.computeIfAbsent(key, each -> new LinkedHashMap<>());
+    Map<StoreId, Finding> byStore = findings.computeIfAbsent(key, each -> new LinkedHashMap<>());
     if (reply instanceof ChunkReply.Done) {
       byStore.remove(server.store());
-    } else if (reply instanceof ChunkReply.Refused refused && isOfKey(refused)) {
+    } else if (reply instanceof ChunkReply.Texts warnings) {
+      String warning = describe(server, String.join("; ", warnings.texts()));
       if (byStore.isEmpty()) {
-        LOG.warn("{}", describe(server, refused));
+        LOG.warn("{}", warning);
       }
-      byStore.put(server.store(), describe(server, refused));
+      byStore.put(server.store(), new Finding("", KeyStatus.Cause.UNKNOWN, warning));
+    } else if (reply instanceof ChunkReply.Refused refused && isOfKey(refused)) {
+      String error = describe(server, refused.message());
+      if (worst(key).error().isEmpty()) {
+        LOG.warn("{}", error);
+      }
+      byStore.put(
+          server.store(),
+          new Finding(error, KeyStatus.Cause.of(refused.detail()).orElseThrow(), ""));
     }
   }
 
   private static boolean isOfKey(ChunkReply.Refused refused) {
     return refused.code() == ChunkReply.Refused.Code.UNAVAILABLE
-        && refused.detail() == ChunkRequest.TierTask.KEY_FAILED;
+        && KeyStatus.Cause.of(refused.detail()).isPresent();
   }
 
-  private static String describe(ServerRow server, ChunkReply.Refused refused) {
-    return refused.message() + " (on chunkserver " + server.address() + ")";
+  private static String describe(ServerRow server, String message) {
+    return message + " (on chunkserver " + server.address() + ")";
   }
 
-  private String error(KeyVersion key) {
-    return failures.getOrDefault(key, Map.of()).values().stream().findFirst().orElse("");
+  /** Returns the first error, or else the first warning. */
+  private Finding worst(KeyVersion key) {
+    return findings.getOrDefault(key, Map.of()).values().stream()
+        .min(Comparator.comparing(each -> each.error().isEmpty()))
+        .orElse(Finding.NONE);
   }
 
   /** Whether images with this encoding can probably be read and written. */
   boolean allows(ImageEncoding encoding) {
     KeyVersion key = encoding.key();
     return key == null
-        || (error(key).isEmpty()
+        || (worst(key).error().isEmpty()
             && !context.read(rows -> new KeyIndex(rows).is(key, State.DESTROYED)));
   }
 
   List<KeyStatus> status() {
-    return context.read(rows -> new KeyIndex(rows).all()).stream()
-        .map(
-            each ->
-                new KeyStatus(
-                    each.key(),
-                    each.state(),
-                    each.images(),
-                    each.state() == State.DESTROYED ? "" : error(each.key())))
-        .toList();
+    return context.read(rows -> new KeyIndex(rows).all()).stream().map(this::statusOf).toList();
+  }
+
+  private KeyStatus statusOf(KeyRow row) {
+    Finding found = row.state() == State.DESTROYED ? Finding.NONE : worst(row.key());
+    return new KeyStatus(
+        row.key(), row.state(), row.images(), found.error(), found.cause(), found.warning());
   }
 
   /**
@@ -163,7 +180,7 @@ final class KeyMonitor {
     for (ServerRow server : live) {
       context.call(
           server,
-          new ChunkRequest.ProbeKey(key, check, true),
+          new ChunkRequest.ProbeKey(key, check, true, false),
           CALL_NANOS,
           reply -> {
             if (!awaited.remove(server)) {
@@ -176,7 +193,7 @@ final class KeyMonitor {
                       isOfKey(refused)
                           ? MasterReply.Failed.Code.INVALID
                           : MasterReply.Failed.Code.UNAVAILABLE,
-                      describe(server, refused)));
+                      describe(server, refused.message())));
             } else if (awaited.isEmpty()) {
               answer.accept(null);
             }

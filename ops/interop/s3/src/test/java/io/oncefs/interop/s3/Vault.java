@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A Vault server on loopback, with TLS and a transit engine, and its keys in memory. */
 final class Vault implements AutoCloseable {
@@ -77,13 +78,16 @@ final class Vault implements AutoCloseable {
   }
 
   /** Returns a new token with this policy. */
-  String tokenFor(String policy) throws IOException, InterruptedException {
+  String tokenFor(String policy, String... options) throws IOException, InterruptedException {
     run(
         "policy",
         "write",
         "oncefs",
         Files.writeString(directory.resolve("policy.hcl"), policy).toString());
-    return run("token", "create", "-policy=oncefs", "-field=token");
+    return run(
+        Stream.concat(
+                Stream.of("token", "create", "-policy=oncefs", "-field=token"), Stream.of(options))
+            .toArray(String[]::new));
   }
 
   void signal(String name) throws IOException, InterruptedException {

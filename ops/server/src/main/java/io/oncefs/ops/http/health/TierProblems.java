@@ -66,6 +66,19 @@ final class TierProblems {
       }
     }
     status.keys().forEach(each -> problems.addAll(ofKey(each)));
+    status.keys().stream()
+        .map(KeyStatus::warning)
+        .filter(each -> !each.isEmpty())
+        .findFirst()
+        .ifPresent(
+            warning ->
+                problems.add(
+                    new Problem(
+                        "KEY_TOKEN_EXPIRING",
+                        1,
+                        Problem.DEGRADED,
+                        warning,
+                        "put a new token into that file on every chunkserver, or encrypted chunks will be unreadable; a periodic token can be renewed without end")));
     return problems;
   }
 
@@ -77,8 +90,7 @@ final class TierProblems {
               1,
               Problem.DEGRADED,
               key.error() + "; it encrypts " + Counted.of(key.chunks(), "chunk"),
-              "restore the key file or the key server; appends and reads of other chunks"
-                  + " continue"));
+              remedy(key.cause()) + "; appends and reads of other chunks continue"));
     }
     return key.state() == KeyStatus.State.DESTROYED && key.chunks() > 0
         ? List.of(
@@ -92,6 +104,18 @@ final class TierProblems {
                 "delete their files, also from the trash and from snapshots; `oncefs du --tiers"
                     + " PATH` shows the keys"))
         : List.of();
+  }
+
+  private static String remedy(KeyStatus.Cause cause) {
+    return switch (cause) {
+      case UNKNOWN -> "restore the key file or the key server";
+      case REFUSED ->
+          "access is refused, which does not mean that the key is lost: replace the chunkserver's Vault token if it has expired or was revoked, or correct its policy";
+      case LOST ->
+          "the key is missing or was replaced: check the mount and the namespace, or restore Vault or the key file from a backup, because a new key cannot read the chunks";
+      case OUTAGE ->
+          "the key server is out of service: start or unseal Vault, or repair the connection to it";
+    };
   }
 
   private static List<Problem> ofRestore(MasterReply.Tiers status) {

@@ -65,8 +65,13 @@ public record ChunkInfo(
    */
   public record Extent(long start, long offsetInChunk, long length) {}
 
-  /** Says how many bytes the chunk's image takes, and how it is stored. */
-  public record Image(long bytes, ImageEncoding encoding) {}
+  /**
+   * Says how many bytes the chunk's image takes, and how it is stored.
+   *
+   * @param keyDestroyed whether its key was destroyed and the chunk has no replica, so that it can
+   *     never be read again
+   */
+  public record Image(long bytes, ImageEncoding encoding, boolean keyDestroyed) {}
 
   /**
    * Names the server that can send {@code length} bytes at an offset in the chunk from its own

@@ -145,7 +145,7 @@ final class SampleTierMessages {
                     "it expires"))),
         new MasterReply.Chunk(
             new ChunkInfo(
-                cold, END, null, "archive", List.of(), new ChunkInfo.Image(99, ENCODING))),
+                cold, END, null, "archive", List.of(), new ChunkInfo.Image(99, ENCODING, true))),
         new MasterReply.Chunk(new ChunkInfo(cold, END, null, "archive")),
         new MasterReply.Chunk(
             new ChunkInfo(

@@ -5,6 +5,7 @@ import io.oncefs.common.Digest;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
+import io.oncefs.master.core.tiers.KeyIndex;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.ImageRow;
@@ -17,6 +18,7 @@ import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.tier.KeyStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -117,7 +119,11 @@ final class ImageReaders {
         image.isCoded() && image.encoding().isPlain()
             ? dataFragments(rows, described.chunk())
             : List.of(),
-        new ChunkInfo.Image(image.bytes(), image.encoding()));
+        new ChunkInfo.Image(
+            image.bytes(),
+            image.encoding(),
+            described.replicas().isEmpty()
+                && new KeyIndex(rows).is(image.encoding().key(), KeyStatus.State.DESTROYED)));
   }
 
   private List<DataFragment> dataFragments(RowSource rows, ChunkId chunk) {

@@ -208,7 +208,10 @@ final class FileCodec {
     }
     ChunkInfo.Image image = chunk.image();
     if (image != null) {
-      message.setImageBytes(image.bytes()).setEncoding(KeyCodec.write(image.encoding()));
+      message
+          .setImageBytes(image.bytes())
+          .setEncoding(KeyCodec.write(image.encoding()))
+          .setKeyDestroyed(image.keyDestroyed());
     }
     for (ChunkInfo.DataFragment each : chunk.dataFragments()) {
       message.addDataFragments(
@@ -236,7 +239,8 @@ final class FileCodec {
             chunk.getDataFragmentsList(),
             FileCodec::read),
         chunk.getImageBytes() > 0
-            ? new ChunkInfo.Image(chunk.getImageBytes(), KeyCodec.read(chunk.getEncoding()))
+            ? new ChunkInfo.Image(
+                chunk.getImageBytes(), KeyCodec.read(chunk.getEncoding()), chunk.getKeyDestroyed())
             : null);
   }
 

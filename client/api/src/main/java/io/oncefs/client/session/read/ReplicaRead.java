@@ -156,6 +156,20 @@ final class ReplicaRead {
   }
 
   private void startRound(CachedChunk found) {
+    ChunkInfo.Image image = found.chunk().image();
+    if (image != null && image.keyDestroyed()) {
+      fail(
+          Failure.of(
+              Failure.Kind.CORRUPT,
+              "offset "
+                  + offset
+                  + " of "
+                  + source.chunks().file()
+                  + " can never be read again, because the key "
+                  + image.encoding().keyName()
+                  + " was destroyed"));
+      return;
+    }
     if (found.chunk().description().replicas().isEmpty()) {
       problems.add("the masters know no replica of " + found.chunk().description().chunk());
       context.loop().execute(() -> nextRound(() -> relocate(found)));

@@ -173,7 +173,7 @@ class EncryptedImagesTest {
     oncefs(0, "tier set archive s3://cold/oncefs --endpoint " + store.endpoint());
     oncefs(0, "key create filed");
     secrets.add(
-        vault.tokenFor(Checkout.manualBlock("encryption.md", "hcl").replace("/logs", "/vaulted")));
+        vault.tokenFor(Checkout.manualBlock("vault.md", "hcl").replace("/logs", "/vaulted")));
     Files.writeString(home.resolve("vault-token"), secrets.get(0) + "\r\n");
     Files.writeString(
         home.resolve("oncefs.conf"),
@@ -451,7 +451,7 @@ class EncryptedImagesTest {
     }
     assertFalse(anyFileContains("image-keys", secrets.get(2)));
     assertThrows(IOException.class, () -> vault.run("read", "transit/keys/vaulted"));
-    assertUnavailable(LOGS);
+    LOGS.forEach(each -> assertThrows(Corrupt.class, () -> fs.open(each).read(), each));
     assertTrue(health().contains("KEY_DESTROYED"));
     for (String key : KEYS) {
       fs.delete("/" + key, true);

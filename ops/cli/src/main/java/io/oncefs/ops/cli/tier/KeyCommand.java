@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.tier;
 
+import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
@@ -160,7 +161,8 @@ public final class KeyCommand {
       mixinStandardHelpOptions = true,
       description =
           "Erases all secrets of a key, so that its cold chunks can never be read again. Replicated"
-              + " chunks and the names of files stay.")
+              + " chunks and the names of files stay. It first names the files that have such chunks,"
+              + " also without --yes.")
   int destroy(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -171,8 +173,21 @@ public final class KeyCommand {
           boolean yes)
       throws CommandFailure, InterruptedException {
     try (ManagedKey key = ManagedKey.open(cluster, name)) {
-      String chunks =
-          Counted.of(key.requireVersions().stream().mapToLong(KeyStatus::chunks).sum(), "chunk");
+      String chunks = Counted.of(key.chunks(), "chunk");
+      EncryptedFiles files = key.findFiles();
+      files.paths().forEach(each -> options.say("the key encrypts " + Printable.of(each)));
+      files
+          .unsearched()
+          .forEach(
+              each ->
+                  options.say(
+                      "the key may encrypt " + Printable.of(each) + ", which is unavailable"));
+      if (key.chunks() > files.chunks() && files.unsearched().isEmpty()) {
+        options.say(
+            "the key encrypts "
+                + Counted.of(key.chunks() - files.chunks(), "chunk")
+                + " of deleted files; see `oncefs undelete --list`");
+      }
       if (!yes) {
         throw new CommandFailure(
             ExitCode.USAGE, "this makes " + chunks + " unreadable for good; confirm with --yes");

@@ -100,6 +100,23 @@ final class ManagedKey implements AutoCloseable {
     return current;
   }
 
+  long chunks() throws CommandFailure {
+    return requireVersions().stream().mapToLong(KeyStatus::chunks).sum();
+  }
+
+  /** Looks at every file of the cluster, unless the key has no chunk. */
+  EncryptedFiles findFiles() throws CommandFailure, InterruptedException {
+    EncryptedFiles files = new EncryptedFiles(masters, name);
+    try {
+      if (chunks() > 0) {
+        files.search(masters.stat("/"));
+      }
+    } catch (ChunkInspector.Failed failed) {
+      throw TierCommand.explain(failed);
+    }
+    return files;
+  }
+
   String location() throws CommandFailure {
     return withProvider(KeyProvider::location);
   }

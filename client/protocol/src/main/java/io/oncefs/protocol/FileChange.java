@@ -234,10 +234,17 @@ public sealed interface FileChange extends MasterRequest.Change {
    * Sets the storage policy of a file or a directory tree.
    *
    * @param policy null to inherit it
+   * @param mayRemoveKey false if the sender may not know that policies have keys. Only the leader
+   *     reads it, before it logs the change.
    */
   @SentBy(CLIENT)
-  record SetPolicy(RequestId request, String path, FileProperties.@Nullable Policy policy)
+  record SetPolicy(
+      RequestId request, String path, FileProperties.@Nullable Policy policy, boolean mayRemoveKey)
       implements FileChange {
+    public SetPolicy(RequestId request, String path, FileProperties.@Nullable Policy policy) {
+      this(request, path, policy, true);
+    }
+
     @Override
     public FeatureLevel level() {
       if (policy != null && !policy.isPlain()) {

@@ -31,8 +31,17 @@ public sealed interface MasterReply {
   /** A reply with which a change of the namespace can succeed. */
   sealed interface Changed extends MasterReply {}
 
-  /** Answers {@code Stat}, {@code StatFile} and every change that deletes nothing. */
-  record Status(FileStatus status) implements Changed {}
+  /**
+   * Answers {@code Stat}, {@code StatFile} and every change that deletes nothing.
+   *
+   * @param lostKey the key that the entry's policy had before the change, if it now has none;
+   *     otherwise empty
+   */
+  record Status(FileStatus status, String lostKey) implements Changed {
+    public Status(FileStatus status) {
+      this(status, "");
+    }
+  }
 
   /**
    * Answers {@code Delete} and {@code Expunge} with the number of entries removed. A directory tree

@@ -100,6 +100,7 @@ final class SampleTierMessages {
         new TierChange.RemoveTier(ID, "archive", true),
         new FileChange.SetPolicy(ID, "/logs", POLICY),
         new FileChange.SetPolicy(ID, "/logs", null),
+        new FileChange.SetPolicy(ID, "/logs", POLICY, false),
         new FileChange.SetPolicy(ID, "/logs", new FileProperties.Policy("3+2", 1, true, "logs")),
         new TierChange.ChangeKey(ID, TierChange.ChangeKey.Action.ACTIVATE, KEY, "wrapped"),
         new MasterRequest.LocateImage(IMAGE.chunk()),

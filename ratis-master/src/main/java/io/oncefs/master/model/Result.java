@@ -11,8 +11,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the result of applying a command, which is the same on every master. */
 public sealed interface Result {
-  /** The file or directory after a change such as CreateFile, MakeDirectory, Rename or Touch. */
-  record Entry(FileStatus status) implements Result {}
+  /**
+   * The file or directory after a change such as CreateFile, MakeDirectory, Rename or Touch.
+   *
+   * @param lostKey the key that its policy had before the change, if it now has none; otherwise
+   *     empty
+   */
+  record Entry(FileStatus status, String lostKey) implements Result {
+    public Entry(FileStatus status) {
+      this(status, "");
+    }
+  }
 
   /** The result of Delete. */
   record Deleted() implements Result {}

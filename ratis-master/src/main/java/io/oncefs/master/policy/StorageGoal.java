@@ -78,7 +78,8 @@ public final class StorageGoal {
     ImageRow image = tiers.image(chunk.id());
     Goal current = image == null ? Goal.REPLICATED : Goal.of(image);
     List<FileId> referrers = chunks.referrers(chunk);
-    String key = keyOf(referrers, current.key());
+    Policy encryption = keys.encryptionOf(chunk.id());
+    String key = keyOf(referrers, encryption == null ? "" : encryption.key());
     if (key == null) {
       return Goal.REPLICATED;
     }

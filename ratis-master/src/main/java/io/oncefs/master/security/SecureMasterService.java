@@ -241,6 +241,13 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
     } else if (isMutation(caller, request) && !(reply instanceof MasterReply.NotLeader)) {
       String error = failed == null ? "" : failed.code() + ": " + failed.message();
       audit.mutation(caller, request.getClass().getSimpleName(), target(request), error);
+      if (reply instanceof MasterReply.Status status && !status.lostKey().isEmpty()) {
+        audit.mutation(
+            caller,
+            "EndEncryption",
+            "key " + status.lostKey() + " of " + status.status().path(),
+            "");
+      }
     }
   }
 

@@ -173,6 +173,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
             levels,
             rounds,
             new SmallFileWriter(proposer, loop, views, leader, calls, replies),
+            new KeyProtection(proposer, views, host.entropy()),
             settings.defaults(),
             replies);
     this.servers =

@@ -13,6 +13,7 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.seal.SealOutcome;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -50,6 +51,7 @@ final class NamespaceChangeHandler {
   private final FeatureLevelGate levels;
   private final RoundCoordinator rounds;
   private final SmallFileWriter smallFiles;
+  private final KeyProtection keys;
   private final FileOptions defaults;
   private final ReplyFactory replies;
 
@@ -61,6 +63,7 @@ final class NamespaceChangeHandler {
       FeatureLevelGate levels,
       RoundCoordinator rounds,
       SmallFileWriter smallFiles,
+      KeyProtection keys,
       FileOptions defaults,
       ReplyFactory replies) {
     this.proposer = proposer;
@@ -70,6 +73,7 @@ final class NamespaceChangeHandler {
     this.levels = levels;
     this.rounds = rounds;
     this.smallFiles = smallFiles;
+    this.keys = keys;
     this.defaults = defaults;
     this.replies = replies;
   }
@@ -86,6 +90,9 @@ final class NamespaceChangeHandler {
     } else {
       change = NamespaceOperations.withDefaults(request, defaults);
       problem = NamespaceOperations.problemWith(change);
+      if (problem == null && change instanceof FileChange.SetPolicy set) {
+        problem = keys.problemWith(set, user);
+      }
     }
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
@@ -141,7 +148,7 @@ final class NamespaceChangeHandler {
     }
 
     void propose() {
-      proposer.propose(
+      keys.propose(
           command,
           outcome -> {
             if (outcome instanceof ProposalResult.Applied applied

@@ -21,12 +21,15 @@ import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.ImageStep;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.ChunkInfo;
@@ -46,12 +49,16 @@ import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
 import io.oncefs.protocol.file.FileProperties.Quota;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileProperties.Usage;
+import io.oncefs.protocol.tier.ImageEncoding;
+import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
 import java.util.List;
@@ -470,5 +477,63 @@ class FileChangesTest {
     change(id -> new Clone(id, "/g", "/f"));
 
     assertThrows(RuntimeException.class, read::get);
+  }
+
+  private void encryptInTier(String directory, FeatureLevel level) {
+    state.apply(new Command.RaiseFeatureLevel(level));
+    change(id -> new TierChange.SetTier(id, new Tier("cold", "", "region", "bucket", "", 1)));
+    change(
+        id ->
+            new TierChange.ChangeKey(
+                id, TierChange.ChangeKey.Action.ACTIVATE, new KeyVersion("k", 1), "check"));
+    change(id -> new FileChange.SetPolicy(id, "/", new FileProperties.Policy("cold", 0)));
+    change(
+        id ->
+            new FileChange.SetPolicy(
+                id, directory, new FileProperties.Policy("cold", 0, false, "k")));
+  }
+
+  /** Below level 10, masters of version 0.3.0 may be applying the same entries. */
+  @ParameterizedTest
+  @EnumSource(names = {"V9", "V10"})
+  void theEntryOfACloneGivesItAKeyFromLevelTenOn(FeatureLevel level) {
+    file("/d/f", 1);
+    encryptInTier("/d", level);
+    change(id -> new FileChange.Clone(id, "/copy", "/d/f"));
+
+    assertEquals(level == FeatureLevel.V10 ? "k" : "", properties("/copy").policy().key());
+  }
+
+  @Test
+  void aChunkOfAnOlderSnapshotGetsItsKeyAgainAfterItHasMovedBackToReplicas() {
+    ChunkId chunk = file("/d/f", 2).get(0);
+    change(id -> new CreateSnapshot(id, "/s", "/d"));
+    encryptInTier("/d", FeatureLevel.V10);
+    applyStep(ImageStep.of(ImageStep.Kind.BEGIN, "cold", new ImageId(chunk, 0)));
+    state.restore();
+    ImageId image =
+        new ImageId(chunk, state.read(rows -> new TierIndex(rows).upload(chunk)).attempt());
+    applyStep(ImageStep.of(ImageStep.Kind.CANCEL, "cold", image));
+    // An adopted image leaves the replicas in place, as a recall does.
+    applyStep(
+        new ImageStep(
+            ImageStep.Kind.ADOPT,
+            "cold",
+            image,
+            100,
+            List.of(),
+            List.of(),
+            ImageEncoding.of(false, new KeyVersion("k", 1))));
+    applyStep(new ImageStep(ImageStep.Kind.DROP, "cold", image, 0, List.of(Fixture.store(1))));
+    state.delete("/d/f");
+
+    assertEquals(
+        new StorageGoal.Goal("cold", false, "k"),
+        state.read(
+            rows -> new StorageGoal(rows, Long.MAX_VALUE).goalOf(new ChunkIndex(rows).row(chunk))));
+  }
+
+  private void applyStep(ImageStep step) {
+    assertEquals(new Result.Cleared(1), state.apply(new Command.ChangeImages(List.of(step))));
   }
 }

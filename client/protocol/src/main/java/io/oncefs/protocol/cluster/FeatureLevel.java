@@ -26,12 +26,14 @@ public enum FeatureLevel {
   V8,
   /**
    * Adds revisions, modes at creation, the confirmation of a restore, fixes of mirrors, the digests
-   * of replicas, and compressed and encrypted images.
+   * of replicas, and compressed and encrypted images. The newest level of version 0.3.0.
    */
-  V9;
+  V9,
+  /** Copies and restored files keep the key of their source. */
+  V10;
 
   /** The newest level that this build supports. */
-  public static final FeatureLevel LATEST = V9;
+  public static final FeatureLevel LATEST = V10;
 
   /** What a server of version 0.1.0 reports as its newest level. */
   public static final int NOT_REPORTED = 0;

@@ -190,7 +190,11 @@ final class FileChangeCodec {
               ChangeCase.SET_POLICY,
               FileChangeCodec::writePolicy,
               (request, path, from) ->
-                  new FileChange.SetPolicy(request, path, read(from.getSetPolicy()))),
+                  new FileChange.SetPolicy(
+                      request,
+                      path,
+                      read(from.getSetPolicy()),
+                      from.getSetPolicy().getMayRemoveKey())),
           new Codec<>(
               FileChange.SetFeed.class,
               ChangeCase.SET_FEED,
@@ -258,7 +262,10 @@ final class FileChangeCodec {
   static FileChange read(RequestId request, FileChangeRequest from) {
     if (from.hasSetEncodingPolicy()) {
       return new FileChange.SetPolicy(
-          request, FieldChecks.path(from.getPath()), read(from.getSetEncodingPolicy()));
+          request,
+          FieldChecks.path(from.getPath()),
+          read(from.getSetEncodingPolicy()),
+          from.getSetEncodingPolicy().getMayRemoveKey());
     }
     Codec<?> codec = BY_CASE.get(from.getChangeCase());
     if (codec == null) {
@@ -366,14 +373,14 @@ final class FileChangeCodec {
   private static void writePolicy(FileChange.SetPolicy change, FileChangeRequest.Builder to) {
     Policy policy = change.policy();
     if (policy == null || policy.isPlain()) {
-      to.setSetPolicy(write(policy));
+      to.setSetPolicy(write(policy, change.mayRemoveKey()));
     } else {
-      to.setSetEncodingPolicy(write(policy));
+      to.setSetEncodingPolicy(write(policy, change.mayRemoveKey()));
     }
   }
 
-  private static SetPolicyProto write(@Nullable Policy policy) {
-    SetPolicyProto.Builder to = SetPolicyProto.newBuilder();
+  private static SetPolicyProto write(@Nullable Policy policy, boolean mayRemoveKey) {
+    SetPolicyProto.Builder to = SetPolicyProto.newBuilder().setMayRemoveKey(mayRemoveKey);
     return (policy == null ? to : to.setPolicy(PropertiesCodec.write(policy))).build();
   }
 

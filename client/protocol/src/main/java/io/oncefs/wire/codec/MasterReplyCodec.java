@@ -59,7 +59,10 @@ public final class MasterReplyCodec {
     } else if (reply instanceof Claimed claimed) {
       write(claimed.reply(), answer.setClaim(IdentityCodec.write(claimed.claim())));
     } else if (reply instanceof Status status) {
-      answer.setStatus(StatusReply.newBuilder().setStatus(FileCodec.write(status.status())));
+      answer.setStatus(
+          StatusReply.newBuilder()
+              .setStatus(FileCodec.write(status.status()))
+              .setLostKey(status.lostKey()));
     } else if (reply instanceof Deleted deleted) {
       answer.setDeleted(DeletedReply.newBuilder().setEntries(deleted.entries()));
     } else if (reply instanceof Page page) {
@@ -193,7 +196,8 @@ public final class MasterReplyCodec {
 
   private static Status read(StatusReply status) {
     return new Status(
-        FileCodec.read(FieldChecks.present("status", status.hasStatus(), status.getStatus())));
+        FileCodec.read(FieldChecks.present("status", status.hasStatus(), status.getStatus())),
+        FieldChecks.text(Limits.NAME_BYTES_MAX, "lost_key", status.getLostKey()));
   }
 
   private static ChunksReply write(Chunks chunks) {

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +13,7 @@ import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.Corrupt;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.ReadChannel;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.client.StoragePolicyInfo;
 import io.oncefs.ops.cli.CommandResult;
@@ -22,6 +24,7 @@ import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -383,9 +386,34 @@ class TiersTest {
       Files.move(keyFile, directory.resolve("away"));
       untilHealthNames("version 2 of the key logs is unavailable");
       Files.move(directory.resolve("away"), keyFile);
-      exits(2, "key destroy logs" + here);
+      exits(0, "cp /logs/app /copy");
+      fs.mkdir("/open");
+      fs.setStoragePolicy("/open", new StoragePolicy("archive", Duration.ZERO));
+      assertTrue(
+          exits(5, "cp --replication 2 /logs/app /open/app").err().contains("without encryption"));
+      fs.append("/logs/moved", new byte[1]);
+      assertFalse(exits(0, "mv /logs/moved /logs/renamed").err().contains("encrypted"));
+      assertTrue(
+          exits(0, "mv /logs/renamed /moved")
+              .err()
+              .contains("/moved is no longer encrypted with the key logs"));
+      String named = exits(2, "key destroy logs" + here).err();
+      for (String each : List.of("/logs/app", "/before/app", "/copy")) {
+        assertTrue(named.contains("encrypts " + each), named);
+      }
+      ReadChannel opened = fs.channel("/logs/app");
+      assertEquals(1, opened.read(ByteBuffer.allocate(1), 0));
       exits(0, "key destroy logs --yes" + here);
       untilHealthNames("KEY_DESTROYED");
+      String refusal = assertThrows(Corrupt.class, () -> fs.open("/copy").read()).getMessage();
+      assertTrue(refusal.contains("the key logs was destroyed"), refusal);
+      // This reader knows the chunk's location, and a chunkserver keeps a data key for some
+      // seconds.
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .untilAsserted(
+              () ->
+                  assertThrows(Corrupt.class, () -> opened.read(ByteBuffer.allocate(1), 200_000)));
       assertFalse(Files.readString(keyFile).contains("="));
     }
   }

@@ -21,6 +21,7 @@ import io.oncefs.master.model.row.KeyRow;
 import io.oncefs.master.model.row.TierRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.KeyStatus;
@@ -54,6 +55,7 @@ public final class ChunkImages {
   private final Table<ObjectKey, Present> garbage;
   private final Table<ChunkId, Present> freed;
   private final Table<KeyVersion, KeyRow> keys;
+  private final Table<ChunkId, Policy> recalled;
   private final KeyIndex keyIndex;
   private final TierIndex index;
   private final ChunkIndex chunkIndex;
@@ -69,6 +71,7 @@ public final class ChunkImages {
     this.garbage = tables.table(TierTables.GARBAGE);
     this.freed = tables.table(TierTables.FREED);
     this.keys = tables.table(TierTables.KEYS);
+    this.recalled = tables.table(TierTables.RECALLED);
     this.keyIndex = new KeyIndex(tables::table);
     this.index = new TierIndex(tables::table);
     this.chunkIndex = new ChunkIndex(tables::table);
@@ -161,7 +164,7 @@ public final class ChunkImages {
         }
         release(row);
       }
-      case DROP -> discard(row.id(), setImage(row.id(), null));
+      case DROP -> drop(row.id());
       case ADOPT -> adopt(step, stated, row);
       default -> setImage(row.id(), stated);
     }
@@ -186,6 +189,20 @@ public final class ChunkImages {
       discard(row.id(), previous);
     }
     createStripe(step, code, row);
+  }
+
+  private void drop(ChunkId chunk) {
+    ImageRow image = Objects.requireNonNull(setImage(chunk, null));
+    if (image.encoding().key() != null && counters.supports(FeatureLevel.V10)) {
+      recalled.put(chunk, image.asPolicy());
+    }
+    discard(chunk, image);
+  }
+
+  private void forgetRecall(ChunkId chunk) {
+    if (recalled.get(chunk) != null) {
+      recalled.delete(chunk);
+    }
   }
 
   private void createStripe(ImageStep step, @Nullable ErasureCode code, ChunkRow row) {
@@ -228,6 +245,7 @@ public final class ChunkImages {
       countUse(previous.encoding().key(), -1);
     }
     if (image != null) {
+      forgetRecall(chunk);
       images.put(chunk, image);
       tiers.put(image.tier(), index.existing(image.tier()).plus(1, image));
       countUse(image.encoding().key(), 1);
@@ -260,6 +278,7 @@ public final class ChunkImages {
 
   /** Orders the objects of a freed chunk deleted. */
   void free(ChunkId chunk) {
+    forgetRecall(chunk);
     if (index.hasTiers()) {
       abandonUpload(chunk);
       discard(chunk, setImage(chunk, null));

@@ -18,6 +18,7 @@ import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.file.Revisions;
 import java.util.ArrayList;
@@ -250,6 +251,13 @@ public final class Namespace {
     if (counters.supports(FeatureLevel.V3)) {
       set(NamespaceTables.DELETED_FROM, row.id(), parentOf(row));
     }
+    Policy policy =
+        counters.supports(FeatureLevel.V10) && counters.get(Counter.TIERS) > 0
+            ? properties.encryptingPolicy(row)
+            : null;
+    if (policy != null) {
+      set(NamespaceTables.TRASH_POLICIES, row.id(), policy);
+    }
     unlink(row, now.wallMillis());
     put(row.moved(null, row.name()));
     trash.add(new TrashRow(row.id(), path.text(), now.wallMillis(), now.clusterTimeMillis()));
@@ -279,6 +287,9 @@ public final class Namespace {
     trash.remove(deletion);
     if (counters.supports(FeatureLevel.V3)) {
       set(NamespaceTables.DELETED_FROM, deletion.row().file(), null);
+    }
+    if (counters.supports(FeatureLevel.V10)) {
+      set(NamespaceTables.TRASH_POLICIES, deletion.row().file(), null);
     }
   }
 
@@ -338,6 +349,8 @@ public final class Namespace {
               NamespaceTables.POLICIES,
               NamespaceTables.POLICIES_SINCE_RESTORE,
               NamespaceTables.SNAPSHOT_POLICIES,
+              NamespaceTables.KEEPS_KEY,
+              NamespaceTables.TRASH_POLICIES,
               NamespaceTables.SALVAGED,
               NamespaceTables.REVISIONS,
               NamespaceTables.QUOTAS,

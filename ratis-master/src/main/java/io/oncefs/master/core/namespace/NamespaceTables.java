@@ -102,6 +102,20 @@ public final class NamespaceTables {
   public static final TableSpec<FileId, Policy> SNAPSHOT_POLICIES =
       new TableSpec<>("snapshot-policies", Keys.FILE, TierCodecs.POLICY);
 
+  /**
+   * The copies that keep a key when they are moved. If such an entry has a policy of its own, the
+   * masters have set it. Since feature level 10.
+   */
+  public static final TableSpec<FileId, Present> KEEPS_KEY =
+      new TableSpec<>("keeps-key", Keys.FILE, Keys.PRESENT);
+
+  /**
+   * The policy with a key that applied to an entry of the trash when it was deleted. Since feature
+   * level 10.
+   */
+  public static final TableSpec<FileId, Policy> TRASH_POLICIES =
+      new TableSpec<>("trash-policies", Keys.FILE, TierCodecs.POLICY);
+
   /** The files that got bytes from lost masters' chunks, since feature level 9. */
   public static final TableSpec<FileId, SalvageRow> SALVAGED =
       new TableSpec<>("salvaged", Keys.FILE, FileRowCodecs.SALVAGE);

@@ -257,6 +257,12 @@ public final class PropertyIndex {
     return null;
   }
 
+  /** Returns the policy that applies to a row if it has a key, and otherwise null. */
+  public @Nullable Policy encryptingPolicy(FileRow row) {
+    AppliedPolicy applied = policy(row);
+    return applied == null || applied.policy().key().isEmpty() ? null : applied.policy();
+  }
+
   /**
    * Returns the policy that applies to a row or, if the row is in a snapshot, the one that its
    * original had.

@@ -44,21 +44,23 @@ public final class Trash {
   }
 
   /** Returns the latest deletion of this path, or null if there is none. */
-  public @Nullable Deletion latest(String path) {
-    for (TrashKey latest :
-        Scans.keys(byPath.scanDown(new TrashKey(path, 0), new TrashKey(path, Long.MAX_VALUE)), 1)) {
-      TrashRow row = rows.get(latest.number());
-      return row == null ? null : new Deletion(latest, row);
-    }
-    return null;
+  public static @Nullable Deletion latest(RowSource source, String path) {
+    return latest(source, path, 1).stream().findFirst().orElse(null);
   }
 
   /** Returns at most {@code max} deletions of this path, latest first. */
-  public List<Deletion> latest(String path, int max) {
+  public static List<Deletion> latest(RowSource source, String path, int max) {
     return Scans.keys(
-            byPath.scanDown(new TrashKey(path, 0), new TrashKey(path, Long.MAX_VALUE)), max)
+            source
+                .rows(NamespaceTables.TRASH_BY_PATH)
+                .scanDown(new TrashKey(path, 0), new TrashKey(path, Long.MAX_VALUE)),
+            max)
         .stream()
-        .map(key -> new Deletion(key, Objects.requireNonNull(rows.get(key.number()))))
+        .map(
+            key ->
+                new Deletion(
+                    key,
+                    Objects.requireNonNull(source.rows(NamespaceTables.TRASH).get(key.number()))))
         .toList();
   }
 

@@ -166,7 +166,8 @@ final class ChangeAccess {
 
   private static void undelete(Undelete change, AccessCheck check, Namespace namespace) {
     check.create(change.to());
-    Trash.Deletion latest = UndeleteOperation.find(change.path(), check.user(), namespace);
+    Trash.Deletion latest =
+        UndeleteOperation.find(change.path(), check.user(), namespace.tables()::table);
     if (latest != null) {
       controls(latest.key().number(), check);
     }

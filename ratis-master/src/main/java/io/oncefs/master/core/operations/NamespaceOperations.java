@@ -230,7 +230,9 @@ public final class NamespaceOperations {
       return mirrored;
     }
     long firstId = context.counters().get(Counter.NEXT_FILE);
-    Result result = apply(operation, change, false, context.as(user), now);
+    OperationContext asUser = context.as(user);
+    Result result =
+        new KeyGuard(asUser, now).apply(change, () -> apply(operation, change, false, asUser, now));
     if (result instanceof Result.Entry entry) {
       noteOwnSetting(change, entry.status().file(), context);
     }

@@ -230,6 +230,9 @@ final class TierOperations {
         return unknown(policy.tier(), context);
       }
       context.namespace().set(NamespaceTables.POLICIES, found.id(), policy);
+      if (context.counters().supports(FeatureLevel.V10)) {
+        context.namespace().set(NamespaceTables.KEEPS_KEY, found.id(), null);
+      }
       long restore = context.counters().get(Counter.RESTORED_ATTEMPTS_TO);
       if (restore > 0 && context.counters().supports(FeatureLevel.V9)) {
         context.namespace().set(NamespaceTables.POLICIES_SINCE_RESTORE, found.id(), restore);

@@ -4,7 +4,9 @@ import io.oncefs.common.FileId;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.core.namespace.Trash;
 import io.oncefs.master.core.namespace.Trash.Deletion;
+import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
@@ -44,7 +46,7 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
     if (target.isBlocked() || !target.reachesParent()) {
       return target.refusal();
     }
-    Deletion deletion = find(path.text(), context.user(), namespace);
+    Deletion deletion = find(path.text(), context.user(), namespace.tables()::table);
     if (deletion == null) {
       return new Refused(
           Code.NOT_FOUND, path + " is not in the trash; see `oncefs undelete --list`");
@@ -66,15 +68,15 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
   }
 
   /** Finds the latest deletion of a path that the user controls, or else the latest of all. */
-  static @Nullable Deletion find(String path, @Nullable User user, Namespace namespace) {
+  static @Nullable Deletion find(String path, @Nullable User user, RowSource rows) {
     if (user != null && !user.superuser()) {
-      PermissionIndex index = new PermissionIndex(namespace.tables()::table);
-      for (Deletion each : namespace.trash().latest(path, DELETIONS_EXAMINED_MAX)) {
-        if (index.controlsDeleted(user, namespace.tree().existing(each.row().file()))) {
+      PermissionIndex index = new PermissionIndex(rows);
+      for (Deletion each : Trash.latest(rows, path, DELETIONS_EXAMINED_MAX)) {
+        if (index.controlsDeleted(user, index.tree().existing(each.row().file()))) {
           return each;
         }
       }
     }
-    return namespace.trash().latest(path);
+    return Trash.latest(rows, path);
   }
 }

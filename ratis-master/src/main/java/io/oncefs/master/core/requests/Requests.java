@@ -16,6 +16,7 @@ import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,14 @@ public final class Requests {
   public void remember(RequestId request, Result result, long clusterTimeMillis) {
     long count = counters.get(Counter.REQUESTS) + 1;
     long purged = isPurgeDue(count, clusterTimeMillis) ? purge(count, clusterTimeMillis) : 0;
-    byId.put(request, new RequestRow(result, clusterTimeMillis));
+    // Masters of version 0.3.0 store no lost key, and all masters must store the same rows.
+    Result stored =
+        result instanceof Result.Entry entry
+                && !entry.lostKey().isEmpty()
+                && !counters.supports(FeatureLevel.V10)
+            ? new Result.Entry(entry.status())
+            : result;
+    byId.put(request, new RequestRow(stored, clusterTimeMillis));
     byAge.put(new AgeKey(clusterTimeMillis, request), Present.HERE);
     counters.add(Counter.REQUESTS, 1 - purged);
   }

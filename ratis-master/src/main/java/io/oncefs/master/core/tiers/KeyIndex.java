@@ -1,8 +1,11 @@
 package io.oncefs.master.core.tiers;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.model.row.ImageRow;
 import io.oncefs.master.model.row.KeyRow;
+import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.KeyStatus.State;
 import io.oncefs.protocol.tier.KeyVersion;
 import java.util.List;
@@ -43,5 +46,18 @@ public final class KeyIndex {
   public boolean is(@Nullable KeyVersion key, State state) {
     KeyRow row = key == null ? null : source.rows(TierTables.KEYS).get(key);
     return row != null && row.state() == state;
+  }
+
+  /**
+   * Returns a policy that describes a chunk's encrypted image. For a chunk that has moved back to
+   * replicas, it describes the last image, as long as its key exists. Returns null otherwise.
+   */
+  public @Nullable Policy encryptionOf(ChunkId chunk) {
+    ImageRow image = source.rows(TierTables.IMAGES).get(chunk);
+    if (image != null) {
+      return image.encoding().key() == null ? null : image.asPolicy();
+    }
+    Policy last = source.rows(TierTables.RECALLED).get(chunk);
+    return last == null || current(last.key()) == null ? null : last;
   }
 }

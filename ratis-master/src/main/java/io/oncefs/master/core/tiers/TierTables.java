@@ -9,6 +9,7 @@ import io.oncefs.master.model.row.KeyRow;
 import io.oncefs.master.model.row.TierRow;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.KeyVersion;
 
@@ -60,6 +61,13 @@ public final class TierTables {
               KeyVersion::name,
               key -> (long) key.number()),
           TierCodecs.KEY);
+
+  /**
+   * How each chunk that has left an encrypted image for replicas was stored there. Since feature
+   * level 10.
+   */
+  public static final TableSpec<ChunkId, Policy> RECALLED =
+      new TableSpec<>("recalled-encrypted", Keys.CHUNK, TierCodecs.POLICY);
 
   private TierTables() {}
 

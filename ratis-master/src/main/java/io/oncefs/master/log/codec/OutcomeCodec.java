@@ -39,7 +39,7 @@ public final class OutcomeCodec {
   static Entries.Result write(Result result) {
     Entries.Result.Builder to = Entries.Result.newBuilder();
     if (result instanceof Result.Entry entry) {
-      to.setEntry(status(entry.status()));
+      to.setEntry(status(entry.status())).setLostKey(entry.lostKey());
     } else if (result instanceof Result.Deleted) {
       to.setDeleted(Entries.Deleted.getDefaultInstance());
     } else if (result instanceof Result.Tail tail) {
@@ -74,7 +74,7 @@ public final class OutcomeCodec {
 
   static Result read(Entries.Result from) {
     return switch (from.getResultCase()) {
-      case ENTRY -> new Result.Entry(status(from.getEntry()));
+      case ENTRY -> new Result.Entry(status(from.getEntry()), from.getLostKey());
       case DELETED -> new Result.Deleted();
       case TAIL -> tail(from.getTail());
       case DECIDED -> decided(from.getDecided());

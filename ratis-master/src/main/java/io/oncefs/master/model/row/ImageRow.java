@@ -1,5 +1,6 @@
 package io.oncefs.master.model.row;
 
+import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.ImageEncoding;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,11 @@ public record ImageRow(
   /** Returns its erasure code, or null if it is in a bucket. */
   public @Nullable ErasureCode code() {
     return ErasureCode.named(tier);
+  }
+
+  /** Returns a policy that stores chunks as this image is stored. */
+  public Policy asPolicy() {
+    return new Policy(tier, 0, encoding.compressed(), encoding.keyName());
   }
 
   public boolean isCoded() {

@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the leader's work on a tier, in virtual time. */
 class TieringTest {
@@ -386,5 +388,67 @@ class TieringTest {
     bucket.down = false;
     cluster.advance(SETTLE_MILLIS);
     assertEquals(FIRST, cluster.describe(chunk).image().encoding().key());
+  }
+
+  private void makeSecretDirectory() {
+    change(new MasterRequest.MakeDirectory(cluster.freshRequest(), "/secret", true));
+    encrypt("/secret", FIRST);
+  }
+
+  private void assertOnlyEncrypted(ChunkInfo chunk) {
+    bucket.down = false;
+    cluster.advance(2 * SETTLE_MILLIS);
+    assertEquals(0, status().backlogBytes());
+    assertEquals(FIRST, cluster.describe(chunk).image().encoding().key());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoredFileKeepsItsKeyWithoutTheOriginalAndTheSnapshot(boolean stillReplicated) {
+    makeSecretDirectory();
+    bucket.down = stillReplicated;
+    ChunkInfo chunk = write("/secret/f");
+    change(new FileChange.CreateSnapshot(cluster.freshRequest(), "/snapshot", "/secret"));
+    delete("/secret/f");
+    change(new FileChange.Clone(cluster.freshRequest(), "/restored", "/snapshot/f"));
+    change(new FileChange.DeleteSnapshot(cluster.freshRequest(), "/snapshot"));
+    assertOnlyEncrypted(chunk);
+  }
+
+  @Test
+  void aSnapshotFromBeforeTheKeyPassesOnTheKeyOfItsChunks() {
+    change(new MasterRequest.MakeDirectory(cluster.freshRequest(), "/secret", true));
+    bucket.down = true;
+    ChunkInfo chunk = write("/secret/f");
+    change(new FileChange.CreateSnapshot(cluster.freshRequest(), "/snapshot", "/secret"));
+    encrypt("/secret", FIRST);
+    assertOnlyEncrypted(chunk);
+    delete("/secret/f");
+    change(new FileChange.Clone(cluster.freshRequest(), "/restored", "/snapshot/f"));
+    assertOnlyEncrypted(chunk);
+  }
+
+  @Test
+  void aFileFromTheTrashKeepsTheKeyThatItsDirectoryHad() {
+    makeSecretDirectory();
+    ChunkInfo chunk = write("/secret/f");
+    change(new MasterRequest.Delete(cluster.freshRequest(), "/secret/f", false));
+    setPolicy("/secret", TIER.name());
+    change(new MasterRequest.Undelete(cluster.freshRequest(), "/secret/f", "/back"));
+    assertOnlyEncrypted(chunk);
+  }
+
+  @Test
+  void aWarningAboutAKeyIsShownAndStopsNothing() {
+    encrypt("/", FIRST);
+    cluster.servers.keyProbes = probe -> new ChunkReply.Texts(List.of("it expires"));
+    assertTrue(isCold(write("/f")));
+    assertTrue(tiers().keys().get(0).warning().startsWith("it expires (on chunkserver"));
+    cluster.servers.keyProbes =
+        probe ->
+            new ChunkReply.Refused(
+                ChunkReply.Refused.Code.UNAVAILABLE, KeyStatus.Cause.REFUSED.detail(), "403");
+    cluster.advance(SETTLE_MILLIS);
+    assertEquals(KeyStatus.Cause.REFUSED, tiers().keys().get(0).cause());
   }
 }

@@ -20,8 +20,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code policy}: manages where the sealed chunks of files are stored. */
 @Command(
@@ -29,6 +31,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = "Moves old chunks to a tier or an erasure code, and back.")
 public final class PolicyCommand {
+  @Spec private CommandSpec command = CommandSpec.create();
+
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
@@ -110,7 +114,9 @@ public final class PolicyCommand {
                 tier, after == null ? present.after() : after, compress, key == null ? "" : key);
         requireConsent(path, present, wanted, noKey);
       }
+      KeyWarning warning = new KeyWarning(fs, path);
       fs.setStoragePolicy(path, wanted);
+      warning.check(path, command.commandLine().getErr());
     }
     return 0;
   }
@@ -216,7 +222,9 @@ public final class PolicyCommand {
       if (!path.equals("/")) {
         requireConsent(path, policyOf(fs, path), policyOf(fs, ClusterPath.parent(path)), noKey);
       }
+      KeyWarning warning = new KeyWarning(fs, path);
       fs.clearStoragePolicy(path);
+      warning.check(path, command.commandLine().getErr());
     }
     return 0;
   }

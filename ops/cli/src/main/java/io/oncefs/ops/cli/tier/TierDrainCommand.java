@@ -118,7 +118,14 @@ final class TierDrainCommand implements Callable<Integer> {
             to.equals(Tier.REPLICATED)
                 ? StoragePolicy.REPLICATED
                 : new StoragePolicy(to, policy.after(), policy.compress(), policy.key()));
-        options.say("the policy of " + Printable.of(each.getKey()) + " now names " + to);
+        options.say(
+            "the policy of "
+                + Printable.of(each.getKey())
+                + " now names "
+                + to
+                + (to.equals(Tier.REPLICATED) && !policy.key().isEmpty()
+                    ? ", and no longer encrypts with the key " + policy.key()
+                    : ""));
       }
     }
   }

@@ -14,11 +14,14 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Retention;
+import io.oncefs.client.StoragePolicy;
+import io.oncefs.client.StoragePolicyInfo;
 import io.oncefs.client.UpgradeRequired;
 import io.oncefs.client.core.RecordEnds;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.PathFailures.Step;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.file.transfer.NewFile;
@@ -306,6 +309,7 @@ public final class ClusterTree implements FileTree {
       create(linkTo(source.detail()), path, transfer);
       return;
     }
+    refuseDecryption(transfer);
     try (InputStream in = transfer.from().open(source.path())) {
       create(cloning ? likeSource(source) : newFile, path, transfer);
       long length = Upload.fill(fs, path, in, progress).length();
@@ -336,6 +340,37 @@ public final class ClusterTree implements FileTree {
       fs.setAttribute(copy, RecordEnds.ATTRIBUTE, new RecordEnds(ends).value().toBytes());
     } catch (LimitExceeded | NotFound | PermissionDenied unmarked) {
       // The copy has all bytes, so it does not fail for this.
+    }
+  }
+
+  /** The masters keep the key of a clone, but cannot know where written bytes come from. */
+  private void refuseDecryption(Transfer transfer) throws OnceFsException, CommandFailure {
+    StoragePolicy place = policyAt(ClusterPath.parent(transfer.target()));
+    if (!place.key().isEmpty() || place.tier().equals(StoragePolicy.REPLICATED.tier())) {
+      return;
+    }
+    String source = transfer.source().path();
+    if (!policyAt(source).key().isEmpty()
+        || fs.locations(source, 0, Long.MAX_VALUE).stream()
+            .anyMatch(each -> !each.key().isEmpty())) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          source
+              + " is encrypted, and this copy cannot share its chunks, so it would be stored in "
+              + place.tier()
+              + " without encryption; copy it to a directory whose policy has a key");
+    }
+  }
+
+  /** Returns the policy of a path, or of the nearest directory above it that can be read. */
+  private StoragePolicy policyAt(String path) throws OnceFsException {
+    try {
+      return OptionalRequest.attempt(() -> fs.storagePolicy(path))
+          .flatMap(found -> found)
+          .map(StoragePolicyInfo::policy)
+          .orElse(StoragePolicy.REPLICATED);
+    } catch (NotFound | PermissionDenied unknown) {
+      return path.equals("/") ? StoragePolicy.REPLICATED : policyAt(ClusterPath.parent(path));
     }
   }
 

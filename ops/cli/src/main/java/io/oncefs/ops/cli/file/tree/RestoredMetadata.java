@@ -403,7 +403,12 @@ public final class RestoredMetadata implements Metadata {
     StoragePolicy policy = saved.storagePolicy().orElse(null);
     if (policy != null
         && !fs.storagePolicy(path).equals(Optional.of(new StoragePolicyInfo(policy, path)))) {
-      found.add(new Difference("storage policy", () -> setPolicy(path, policy)));
+      found.add(
+          new Difference(
+              policy.key().isEmpty() || !current.directory()
+                  ? "storage policy"
+                  : "storage policy, which encrypts new files with the key " + policy.key(),
+              () -> setPolicy(path, policy)));
     }
     Optional<QuotaInfo> quota = current.directory() ? fs.quota(path) : Optional.empty();
     if (quota.isPresent() && !saved.hasQuota()) {

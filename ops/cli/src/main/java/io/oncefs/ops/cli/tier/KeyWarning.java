@@ -1,0 +1,52 @@
+package io.oncefs.ops.cli.tier;
+
+import io.oncefs.client.InvalidArgument;
+import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.UpgradeRequired;
+import io.oncefs.common.Printable;
+import io.oncefs.ops.cli.command.ClusterPath;
+import java.io.PrintWriter;
+import java.util.Optional;
+
+/** Tells the user when a command has ended the encryption of a path. */
+public final class KeyWarning {
+  private final OnceFs fs;
+  private final String key;
+
+  /** Notes the key that a path has before the command changes anything. */
+  public KeyWarning(OnceFs fs, String path) throws OnceFsException {
+    this.fs = fs;
+    this.key = keyOf(fs, path).orElse("");
+  }
+
+  /** Warns if the entry, which is now at this path, had a key and has none. */
+  public void check(String path, PrintWriter errors) throws OnceFsException {
+    if (!key.isEmpty() && keyOf(fs, path).filter(String::isEmpty).isPresent()) {
+      errors.println(
+          "warning: "
+              + Printable.of(path)
+              + " is no longer encrypted with the key "
+              + key
+              + "; its chunks will be stored in clear text");
+      errors.flush();
+    }
+  }
+
+  /**
+   * Returns the name of the key, which is empty if there is none. Returns nothing if it is unknown.
+   */
+  private static Optional<String> keyOf(OnceFs fs, String path) throws OnceFsException {
+    try {
+      return Optional.of(fs.storagePolicy(path).map(each -> each.policy().key()).orElse(""));
+    } catch (PermissionDenied unreadable) {
+      // A user may move a file without being permitted to read it.
+      return path.equals("/") ? Optional.empty() : keyOf(fs, ClusterPath.parent(path));
+    } catch (NotFound | NotADirectory | InvalidArgument | UpgradeRequired unknown) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.oncefs.master.core.operations;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.feed.EventRecorder;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.row.FileRow;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.Change;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileProperties.Policy;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Surrounds a client's change, so that no file loses its key unnoticed.
+ *
+ * <ul>
+ *   <li>From feature level 10 on, the target of a clone, a concat or an undelete has a key if its
+ *       source had one. If its place has none, it gets a storage policy of its own. Snapshots,
+ *       mirrors and the tiering then treat that policy like any other.
+ *   <li>Clients make a copy under a temporary name, and then move it. So a move of a copy decides
+ *       again whether it needs a policy of its own.
+ *   <li>Any other move, and a change of a policy, can remove a key. Its result then names that key.
+ * </ul>
+ */
+final class KeyGuard {
+  private final OperationContext context;
+  private final Namespace namespace;
+  private final TableSource tables;
+  private final Stamp now;
+
+  KeyGuard(OperationContext context, Stamp now) {
+    this.context = context;
+    this.namespace = context.namespace();
+    this.tables = namespace.tables();
+    this.now = now;
+  }
+
+  Result apply(Change change, Supplier<Result> application) {
+    boolean moves =
+        change instanceof MasterRequest.Rename || change instanceof FileChange.ReplaceIf;
+    boolean copies = SourceKeys.copies(change) && context.counters().supports(FeatureLevel.V10);
+    // A policy with a key needs a tier.
+    if (!(moves || copies || change instanceof FileChange.SetPolicy)
+        || context.counters().get(Counters.Counter.TIERS) == 0) {
+      return application.get();
+    } else if (copies) {
+      return copy(change, application);
+    }
+    List<String> paths = NamespaceOperations.paths(change);
+    FileRow subject = context.walk(paths.get(0)).found();
+    Policy before = subject == null ? null : namespace.properties().encryptingPolicy(subject);
+    if (subject == null || before == null) {
+      return application.get();
+    }
+    return moves && keepsKey(subject.id())
+        ? moveCopy(before, context.walk(paths.get(1)).found(), application)
+        : reportLoss(before, application.get());
+  }
+
+  private Result copy(Change change, Supplier<Result> application) {
+    Policy source = new SourceKeys(tables::table).of(change, context.user());
+    Result result = application.get();
+    if (source == null || !(result instanceof Result.Entry entry)) {
+      return result;
+    }
+    FileRow target = rowOf(entry);
+    boolean gotPolicy = ensureKey(target, source);
+    if (gotPolicy
+        || (ownPolicy(target.id()) == null && !(change instanceof MasterRequest.Undelete))) {
+      namespace.set(NamespaceTables.KEEPS_KEY, target.id(), Present.HERE);
+    }
+    // The events of the other changes carry the policy to a mirror.
+    EventRecorder events =
+        gotPolicy && change instanceof FileChange.Concat
+            ? EventRecorder.ifNeeded(tables, now)
+            : null;
+    if (events != null) {
+      events.propertiesChanged(target);
+    }
+    return result;
+  }
+
+  private Result moveCopy(Policy before, @Nullable FileRow replaced, Supplier<Result> application) {
+    Policy passedOn = replaced == null || keepsKey(replaced.id()) ? null : ownPolicy(replaced.id());
+    Result result = application.get();
+    if (result instanceof Result.Entry entry) {
+      FileRow copy = rowOf(entry);
+      namespace.set(NamespaceTables.POLICIES, copy.id(), passedOn);
+      if (!ensureKey(copy, before) && passedOn != null) {
+        // It now has the policy that an administrator gave the replaced file.
+        namespace.set(NamespaceTables.KEEPS_KEY, copy.id(), null);
+      }
+    }
+    return result;
+  }
+
+  /** Gives a copy a policy with a key unless it has one, and returns whether it did. */
+  private boolean ensureKey(FileRow copy, Policy source) {
+    Policy needed = new SourceKeys(tables::table).neededBy(copy, source);
+    if (needed != null) {
+      namespace.set(NamespaceTables.POLICIES, copy.id(), needed);
+    }
+    return needed != null;
+  }
+
+  private Result reportLoss(Policy before, Result result) {
+    return result instanceof Result.Entry entry
+            && namespace.properties().encryptingPolicy(rowOf(entry)) == null
+        ? new Result.Entry(entry.status(), before.key())
+        : result;
+  }
+
+  private boolean keepsKey(FileId entry) {
+    return tables.table(NamespaceTables.KEEPS_KEY).get(entry) != null;
+  }
+
+  private @Nullable Policy ownPolicy(FileId entry) {
+    return tables.table(NamespaceTables.POLICIES).get(entry);
+  }
+
+  private FileRow rowOf(Result.Entry entry) {
+    return namespace.tree().existing(entry.status().file());
+  }
+}

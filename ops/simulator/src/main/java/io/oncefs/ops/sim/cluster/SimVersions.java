@@ -108,7 +108,7 @@ public final class SimVersions {
             it.nodeId(),
             it.leader(),
             it.room(),
-            newest.isAutomatic() ? "0.1.0" : "0.2.0",
+            newest.isAutomatic() ? "0.1.0" : newest == FeatureLevel.V8 ? "0.2.0" : "0.3.0",
             it.term(),
             it.orphanedAt(),
             reported(newest))

@@ -70,6 +70,7 @@ final class KeyWorkload extends ActorWorkload {
 
   void createKeys(SimClient client) {
     KEYS.forEach(each -> rotate(client, each));
+    observe(new KeyLossObserver(cluster, run)::logged);
     observe(
         (command, outcome) -> {
           if (command instanceof Command.ChangeImages change

@@ -258,6 +258,13 @@ public final class TierWorkload extends ActorWorkload {
         readPrefetched(client);
       }
     }
+    if (encodes && !lacksServers(new Policy(tier, 0))) {
+      KeyedCopies copies = new KeyedCopies(cluster, run, tier);
+      copies.setUp(client);
+      copies.settle(client);
+      copies.check(client);
+      copies.deleteAll(client);
+    }
   }
 
   /** Returns a new file once its chunk has had the time to move to a bucket. */

@@ -40,7 +40,7 @@ public final class UpgradeWorkload extends ActorWorkload {
 
   /** The newest level of each release. */
   private static final List<FeatureLevel> RELEASED =
-      List.of(FeatureLevel.V1, FeatureLevel.V3, FeatureLevel.V8);
+      List.of(FeatureLevel.V1, FeatureLevel.V3, FeatureLevel.V8, FeatureLevel.V9);
 
   private final SimVersions versions;
   private final FeatureLevel old;
@@ -48,17 +48,16 @@ public final class UpgradeWorkload extends ActorWorkload {
   /**
    * Installs the old versions, so the cluster must not have started.
    *
-   * @param fromAnyRelease whether they may be older than the latest release
+   * @param fromAnyRelease whether they may be of any release; otherwise they are of version 0.2.0
    */
   public UpgradeWorkload(
       SimCluster cluster, Run run, int attempts, Set<Fault> faults, boolean fromAnyRelease) {
     super(cluster, run, attempts);
     this.versions = cluster.network.versions;
     this.old =
-        RELEASED.get(
-            fromAnyRelease
-                ? cluster.scheduler.random().nextInt(RELEASED.size())
-                : RELEASED.size() - 1);
+        fromAnyRelease
+            ? RELEASED.get(cluster.scheduler.random().nextInt(RELEASED.size()))
+            : FeatureLevel.V8;
     cluster.masters.forEach(each -> versions.installOld(each.address, old));
     // The masters rightly ignore a store that has left or has not registered yet.
     if (!faults.contains(Fault.LOSE_DISK) && !faults.contains(Fault.ASSIGN_DUTY)) {

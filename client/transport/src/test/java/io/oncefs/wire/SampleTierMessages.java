@@ -64,7 +64,7 @@ final class SampleTierMessages {
         new ChunkRequest.ListImages(TIER, IMAGE.name(), 500),
         new ChunkRequest.UploadImage(TIER, IMAGE, END, ENCODING),
         new ChunkRequest.DescribeImage(LOCATION.withEncoding(ImageEncoding.UNKNOWN)),
-        new ChunkRequest.ProbeKey(KEY, "wrapped", true),
+        new ChunkRequest.ProbeKey(KEY, "wrapped", true, true),
         new ChunkRequest.VerifyImage(LOCATION),
         new ChunkRequest.RecallImage(LOCATION),
         new ChunkRequest.EncodeImage(STRIPE),
@@ -100,6 +100,7 @@ final class SampleTierMessages {
         new TierChange.RemoveTier(ID, "archive", true),
         new FileChange.SetPolicy(ID, "/logs", POLICY),
         new FileChange.SetPolicy(ID, "/logs", null),
+        new FileChange.SetPolicy(ID, "/logs", POLICY, false),
         new FileChange.SetPolicy(ID, "/logs", new FileProperties.Policy("3+2", 1, true, "logs")),
         new TierChange.ChangeKey(ID, TierChange.ChangeKey.Action.ACTIVATE, KEY, "wrapped"),
         new MasterRequest.LocateImage(IMAGE.chunk()),
@@ -135,10 +136,17 @@ final class SampleTierMessages {
             6,
             true,
             List.of("other"),
-            List.of(new KeyStatus(KEY, KeyStatus.State.RETIRED, 7, "it is missing"))),
+            List.of(
+                new KeyStatus(
+                    KEY,
+                    KeyStatus.State.RETIRED,
+                    7,
+                    "it is missing",
+                    KeyStatus.Cause.LOST,
+                    "it expires"))),
         new MasterReply.Chunk(
             new ChunkInfo(
-                cold, END, null, "archive", List.of(), new ChunkInfo.Image(99, ENCODING))),
+                cold, END, null, "archive", List.of(), new ChunkInfo.Image(99, ENCODING, true))),
         new MasterReply.Chunk(new ChunkInfo(cold, END, null, "archive")),
         new MasterReply.Chunk(
             new ChunkInfo(

@@ -1,8 +1,10 @@
 package io.oncefs.client.mirror;
 
+import static io.oncefs.common.Checks.invariant;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.mirror.FileCopyState.State;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
@@ -10,6 +12,7 @@ import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileLayout.Truncations;
@@ -19,6 +22,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.TransactionBatch;
+import io.oncefs.protocol.WriterTable;
 import io.oncefs.protocol.file.Revisions;
 import io.oncefs.protocol.mirror.MirrorCopy;
 import io.oncefs.protocol.mirror.MirrorStep;
@@ -30,12 +34,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Extends the copy of one file. Appends are replayed as soon as they are committed, even ahead of
  * the feed. Bytes that came from a transaction or from another file wait until they are
  * <i>released</i>, because they may belong to a commit whose event the mirror has yet to read.
+ *
+ * <p>{@link FileCopyState} lists its states. It keeps these invariants:
+ *
+ * <ul>
+ *   <li>Only one of {@link #copy}, {@link #read} and {@link #settle} runs at a time, and no
+ *       transaction extends the copy meanwhile.
+ *   <li>At most one change is in flight to the target's masters, so {@link #cancel} can wait for
+ *       it.
+ *   <li>The copy gets shorter only when it follows a truncation, and never ends before its first
+ *       offset.
+ *   <li>Bytes from another file are replayed only up to the released length.
+ * </ul>
  */
 final class FileCopy {
   private static final int EXTENTS_PER_LIST = 64;
@@ -50,15 +67,23 @@ final class FileCopy {
   final long chunkBytes;
   private final Link link;
   private final SourceChunks chunks;
+  private final FileCopyState state = new FileCopyState();
+
+  /** The prefixes that were released since the last listing. */
   private final List<Prefix> released = new ArrayList<>();
 
   /** The extents from the last listing, which belong to {@link #layout}. */
   private final Deque<ChunkInfo> extents = new ArrayDeque<>();
 
   private FileLayout layout = FileLayout.endingWith(null);
+
+  /** How many of the source's truncations the copy has followed. */
   private long truncations;
+
   private long firstOffset;
   private long length;
+
+  /** The end of the released bytes, after {@link #truncations} truncations. */
   private long releasedLength;
 
   /**
@@ -132,6 +157,7 @@ final class FileCopy {
     if (cancelled) {
       return Link.retry("the copy of " + source + " has ended");
     }
+    invariant(steps.isDone(), "the copy of %s has two changes in flight", source);
     steps =
         link.apply(next)
             .exceptionallyCompose(FileCopy::notAboutTheSource)
@@ -147,7 +173,30 @@ final class FileCopy {
 
   /** Notes that a transaction has appended to the copy. */
   void committedTo(long end) {
+    state.require(State.IDLE);
+    growTo(end);
+  }
+
+  private void growTo(long end) {
+    invariant(end >= length, "the copy of %s shrinks from %s to %s bytes", source, length, end);
     length = end;
+  }
+
+  /** Runs one of the callers' operations, from one idle state to the next. */
+  private <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> operation) {
+    state.require(State.IDLE);
+    becomeReady();
+    return operation.get().whenComplete((result, thrown) -> state.enter(State.IDLE));
+  }
+
+  private void becomeReady() {
+    state.enter(State.READY);
+    invariant(
+        firstOffset <= length,
+        "the copy of %s begins at %s, but ends at %s",
+        source,
+        firstOffset,
+        length);
   }
 
   /**
@@ -156,29 +205,45 @@ final class FileCopy {
    * gone.
    */
   CompletableFuture<Void> copy(Prefix goal, long bytesMax) {
-    long start = length;
-    return list(length)
-        .thenCompose(
-            listed ->
-                link.repeat(
-                    () ->
-                        reusableFrom >= 0 && length >= reusableFrom
-                            ? reuse()
-                            : cancelled || length >= endOf(goal) || length - start >= bytesMax
-                                ? completedFuture(false)
-                                : copyPiece(goal)))
-        .thenCompose(
-            copied ->
-                lacksWriters()
-                    ? copyWriters(Objects.requireNonNull(layout.openTail()))
-                    : Link.done());
+    return run(() -> copyFrom(length, goal, bytesMax));
+  }
+
+  private CompletableFuture<Void> copyFrom(long start, Prefix goal, long bytesMax) {
+    return list(start)
+        .thenCompose(listed -> link.repeat(() -> advance(goal, length - start >= bytesMax)))
+        .thenCompose(copied -> lacksWriters() ? fetchTailWriters() : Link.done());
+  }
+
+  /** Chooses the next transition of a copy that is ready. Yields whether another may follow. */
+  private CompletableFuture<Boolean> advance(Prefix goal, boolean copiedEnough) {
+    state.require(State.READY);
+    if (reusableFrom >= 0 && length >= reusableFrom) {
+      return reuse().thenApply(reused -> true);
+    } else if (cancelled || copiedEnough || length >= endOf(goal)) {
+      return completedFuture(false);
+    }
+    ChunkInfo extent = extentAt(length);
+    if (extent == null) {
+      return listAgain();
+    }
+    long wanted = reusableFrom < 0 ? endOf(goal) : Math.min(endOf(goal), reusableFrom);
+    long end = extent.isOpen() ? wanted : Math.min(wanted, extent.end());
+    if (extent.wasAppendedTo(source)) {
+      return fetchBatches(extent, end);
+    } else if (length >= releasedLength) {
+      return completedFuture(false);
+    }
+    return fetchBytes(extent, length, Math.min(end, releasedLength))
+        .thenCompose(this::onBytes)
+        .thenApply(replayed -> true);
   }
 
   /**
    * Takes the bytes that the old tree has too. They are older than every commit in the feed, so
    * they need no release.
    */
-  private CompletableFuture<Boolean> reuse() {
+  private CompletableFuture<Void> reuse() {
+    state.enter(State.REUSING);
     return apply(List.of(new MirrorStep.Reuse(source, layout.sealedLength())))
         .thenCompose(
             applied ->
@@ -186,12 +251,13 @@ final class FileCopy {
                     new MasterRequest.ListCopies(link.settings.target(), List.of(source), 0),
                     MasterReply.Copies.class))
         .exceptionallyCompose(FileCopy::notAboutTheSource)
-        .thenApply(
-            reply -> {
-              reusableFrom = -1;
-              reply.copies().forEach(each -> length = Math.max(length, each.file().sealedLength()));
-              return true;
-            });
+        .thenAccept(this::onReused);
+  }
+
+  private void onReused(MasterReply.Copies reply) {
+    reusableFrom = -1;
+    reply.copies().forEach(each -> length = Math.max(length, each.file().sealedLength()));
+    becomeReady();
   }
 
   /**
@@ -210,43 +276,51 @@ final class FileCopy {
   /**
    * A tail that was only just opened cannot be read yet, so a failure leaves it to the next poll.
    */
-  private CompletableFuture<Void> copyWriters(ChunkInfo tail) {
+  private CompletableFuture<Void> fetchTailWriters() {
+    state.enter(State.FETCHING);
+    ChunkInfo tail = Objects.requireNonNull(layout.openTail());
     return chunks
         .batches(tail, 0, 1)
         .handle((frame, thrown) -> Optional.ofNullable(thrown == null ? frame.first() : null))
         .thenCompose(
-            first -> {
-              if (first.isEmpty()) {
-                return link.pause(LAG_PAUSE_NANOS);
-              }
-              ReplayBuilder replay = new ReplayBuilder(length, chunkBytes);
-              replay.addWriters(first.get().writers());
-              Resume next = new Resume(tail.description().chunk(), 1, length);
-              return send(replay).thenRun(() -> resume = next);
-            });
+            first -> first.isEmpty() ? waitForReplica() : onTailWriters(tail, first.get()));
   }
 
-  /** Yields false if the next bytes are not released. */
-  private CompletableFuture<Boolean> copyPiece(Prefix goal) {
-    ChunkInfo extent = extentAt(length);
-    if (extent == null) {
-      return listAgain();
-    }
-    long wanted = reusableFrom < 0 ? endOf(goal) : Math.min(endOf(goal), reusableFrom);
-    long end = extent.isOpen() ? wanted : Math.min(wanted, extent.end());
-    if (extent.wasAppendedTo(source)) {
-      return replayBatches(extent, end);
-    } else if (length >= releasedLength) {
-      return completedFuture(false);
-    }
-    return chunks
-        .bytes(extent, length, Math.min(end, releasedLength))
-        .thenCompose(
-            bytes -> {
-              ReplayBuilder replay = new ReplayBuilder(length, chunkBytes);
-              replay.addBytes(bytes);
-              return send(replay).thenApply(sent -> true);
-            });
+  private CompletableFuture<Void> onTailWriters(ChunkInfo tail, FirstBatch first) {
+    Resume next = new Resume(tail.description().chunk(), 1, length);
+    return onWriters(first.writers()).thenRun(() -> resume = next);
+  }
+
+  private CompletableFuture<Void> fetchSealedWriters(ChunkInfo last) {
+    state.enter(State.FETCHING);
+    return chunks.writers(last).thenCompose(this::onWriters);
+  }
+
+  private CompletableFuture<Void> onWriters(WriterTable table) {
+    ReplayBuilder replay = new ReplayBuilder(length, chunkBytes);
+    replay.addWriters(table);
+    return send(replay);
+  }
+
+  private CompletableFuture<Void> waitForReplica() {
+    state.enter(State.WAITING);
+    return link.pause(LAG_PAUSE_NANOS).thenRun(this::becomeReady);
+  }
+
+  private CompletableFuture<Slice> fetchBytes(ChunkInfo extent, long offset, long end) {
+    state.enter(State.FETCHING);
+    return chunks.bytes(extent, offset, end);
+  }
+
+  private CompletableFuture<Void> onBytes(Slice bytes) {
+    invariant(
+        length + bytes.length() <= releasedLength,
+        "the copy of %s passes its released length of %s",
+        source,
+        releasedLength);
+    ReplayBuilder replay = new ReplayBuilder(length, chunkBytes);
+    replay.addBytes(bytes);
+    return send(replay);
   }
 
   private CompletableFuture<Boolean> listAgain() {
@@ -262,7 +336,9 @@ final class FileCopy {
                             + " is shorter than it was; its masters may have been restored"));
   }
 
-  private CompletableFuture<Boolean> replayBatches(ChunkInfo extent, long end) {
+  /** Yields false if the next bytes are not released. */
+  private CompletableFuture<Boolean> fetchBatches(ChunkInfo extent, long end) {
+    state.enter(State.FETCHING);
     ChunkId chunk = extent.description().chunk();
     Resume from =
         resume != null && resume.chunk().equals(chunk) && resume.offset() <= length
@@ -270,49 +346,52 @@ final class FileCopy {
             : new Resume(chunk, 0, extent.start());
     return chunks
         .batches(extent, from.lsn(), (int) Math.min(SourceChunks.PIECE_BYTES, end - from.offset()))
-        .thenCompose(
-            frame -> {
-              FirstBatch first = frame.first();
-              if (first == null && frame.batches().isEmpty()) {
-                return ++lagPauses > LAG_PAUSES_MAX
-                    ? Link.retry("source: " + chunk + " lacks committed bytes")
-                    : link.pause(LAG_PAUSE_NANOS).thenCompose(paused -> listAgain());
-              }
-              lagPauses = 0;
-              ReplayBuilder replay = new ReplayBuilder(length, chunkBytes);
-              if (first != null) {
-                replay.addWriters(first.writers());
-              }
-              Resume next = new Resume(chunk, Math.max(1, from.lsn()), from.offset());
-              long limit = extent.isOpen() ? Long.MAX_VALUE : extent.end();
-              boolean blocked = false;
-              for (Batch each : frame.batches()) {
-                long batchEnd = next.offset() + each.payload().length();
-                long allowed =
-                    TransactionBatch.matches(each.records())
-                        ? Math.min(limit, Math.max(releasedLength, replay.end()))
-                        : limit;
-                addRecords(each, next.offset(), allowed, replay);
-                if (batchEnd > allowed) {
-                  blocked = allowed < limit;
-                  break;
-                }
-                next = new Resume(chunk, next.lsn() + 1, batchEnd);
-              }
-              Resume reached = next;
-              boolean more = !blocked;
-              return send(replay)
-                  .thenApply(
-                      sent -> {
-                        resume = reached;
-                        Position sealedAt = extent.sealedAt();
-                        settledChunk =
-                            sealedAt != null && reached.lsn() == sealedAt.lsn()
-                                ? chunk.value()
-                                : settledChunk;
-                        return more;
-                      });
-            });
+        .thenCompose(frame -> onBatches(extent, from, frame));
+  }
+
+  private CompletableFuture<Boolean> onBatches(
+      ChunkInfo extent, Resume from, ChunkReply.Batches frame) {
+    ChunkId chunk = from.chunk();
+    FirstBatch first = frame.first();
+    if (first == null && frame.batches().isEmpty()) {
+      return ++lagPauses > LAG_PAUSES_MAX
+          ? Link.retry("source: " + chunk + " lacks committed bytes")
+          : waitForReplica().thenCompose(paused -> listAgain());
+    }
+    lagPauses = 0;
+    ReplayBuilder replay = new ReplayBuilder(length, chunkBytes);
+    if (first != null) {
+      replay.addWriters(first.writers());
+    }
+    Resume next = new Resume(chunk, Math.max(1, from.lsn()), from.offset());
+    long limit = extent.isOpen() ? Long.MAX_VALUE : extent.end();
+    boolean blocked = false;
+    for (Batch each : frame.batches()) {
+      long batchEnd = next.offset() + each.payload().length();
+      long allowed =
+          TransactionBatch.matches(each.records())
+              ? Math.min(limit, Math.max(releasedLength, replay.end()))
+              : limit;
+      addRecords(each, next.offset(), allowed, replay);
+      if (batchEnd > allowed) {
+        blocked = allowed < limit;
+        break;
+      }
+      next = new Resume(chunk, next.lsn() + 1, batchEnd);
+    }
+    Resume reached = next;
+    boolean more = !blocked;
+    return send(replay)
+        .thenRun(() -> onBatchesReplayed(extent, reached))
+        .thenApply(replayed -> more);
+  }
+
+  private void onBatchesReplayed(ChunkInfo extent, Resume reached) {
+    resume = reached;
+    Position sealedAt = extent.sealedAt();
+    if (sealedAt != null && reached.lsn() == sealedAt.lsn()) {
+      settledChunk = reached.chunk().value();
+    }
   }
 
   /**
@@ -333,12 +412,18 @@ final class FileCopy {
   }
 
   private CompletableFuture<Void> send(ReplayBuilder replay) {
+    state.enter(State.REPLAYING);
     long version = ChunkRequest.Replay.versionAfter(truncations);
     return link.inOrder(
             replay.finish().iterator(),
             batch -> link.atTarget(cluster -> cluster.replay(target, version, batch)))
         .exceptionallyCompose(FileCopy::notAboutTheSource)
-        .thenRun(() -> length = replay.end());
+        .thenRun(() -> onReplayed(replay.end()));
+  }
+
+  private void onReplayed(long end) {
+    growTo(end);
+    becomeReady();
   }
 
   /** Callers take "not found" to mean that the source is gone. */
@@ -355,17 +440,21 @@ final class FileCopy {
    */
   CompletableFuture<Slice> read(long offset, long end) {
     long before = truncations;
-    return (extentAt(offset) != null
-            ? Link.done()
-            : list(offset).exceptionallyCompose(FileCopy::notAboutTheSource))
-        .thenCompose(
-            listed -> {
-              ChunkInfo extent = extentAt(offset);
-              return extent == null || truncations != before || firstOffset > offset
-                  ? Link.retry("source: " + source + " was edited while a transaction was copied")
-                  : chunks.bytes(
-                      extent, offset, extent.isOpen() ? end : Math.min(end, extent.end()));
-            });
+    return run(() -> locate(offset).thenCompose(located -> fetchPart(offset, end, before)));
+  }
+
+  private CompletableFuture<Void> locate(long offset) {
+    return extentAt(offset) != null
+        ? Link.done()
+        : list(offset).exceptionallyCompose(FileCopy::notAboutTheSource);
+  }
+
+  private CompletableFuture<Slice> fetchPart(long offset, long end, long expectedTruncations) {
+    ChunkInfo extent = extentAt(offset);
+    if (extent == null || truncations != expectedTruncations || firstOffset > offset) {
+      return Link.retry("source: " + source + " was edited while a transaction was copied");
+    }
+    return fetchBytes(extent, offset, extent.isOpen() ? end : Math.min(end, extent.end()));
   }
 
   /**
@@ -380,24 +469,29 @@ final class FileCopy {
         || measured.sealedLength() != length) {
       return completedFuture(Optional.empty());
     }
+    return run(() -> completeWriters(measured)).thenApply(Optional::of);
+  }
+
+  private CompletableFuture<MirrorStep.Settle> completeWriters(FileLayout measured) {
     ChunkInfo last = measured.lastChunk();
     long lastId = last == null ? 0 : last.description().chunk().value();
     CompletableFuture<Void> writers =
         last == null || lastId == settledChunk || !last.description().file().equals(source)
             ? Link.done()
-            : chunks
-                .writers(last)
-                .thenCompose(
-                    table -> {
-                      ReplayBuilder replay = new ReplayBuilder(length, chunkBytes);
-                      replay.addWriters(table);
-                      return send(replay);
-                    });
-    return writers
-        .thenCompose(sent -> modifiedMillis())
-        .thenApply(
-            millis ->
-                Optional.of(new MirrorStep.Settle(source, lastId, measured.finished(), millis)));
+            : fetchSealedWriters(last);
+    return writers.thenCompose(sent -> onComplete(measured, lastId));
+  }
+
+  private CompletableFuture<MirrorStep.Settle> onComplete(FileLayout measured, long lastChunk) {
+    state.enter(State.SETTLING);
+    invariant(
+        length == measured.sealedLength(),
+        "the copy of %s settles at %s of %s bytes",
+        source,
+        length,
+        measured.sealedLength());
+    return modifiedMillis()
+        .thenApply(millis -> new MirrorStep.Settle(source, lastChunk, measured.finished(), millis));
   }
 
   /** A file in the trash has no status. */
@@ -423,22 +517,25 @@ final class FileCopy {
 
   /** Lists the source's extents from an offset on, and cuts or trims the copy if the source was. */
   private CompletableFuture<Void> list(long offset) {
+    state.enter(State.LISTING);
     return link.askSource(
             new MasterRequest.ListChunks(source, offset, EXTENTS_PER_LIST, true),
             MasterReply.Chunks.class)
-        .thenCompose(
-            page -> {
-              layout = page.layoutOrPlain();
-              extents.clear();
-              extents.addAll(page.chunks());
-              releasedLength = endOf(new Prefix(releasedLength, truncations));
-              released.forEach(each -> releasedLength = Math.max(releasedLength, endOf(each)));
-              released.clear();
-              return followEdits(layout.truncations());
-            });
+        .thenCompose(this::onListed);
+  }
+
+  private CompletableFuture<Void> onListed(MasterReply.Chunks page) {
+    layout = page.layoutOrPlain();
+    extents.clear();
+    extents.addAll(page.chunks());
+    releasedLength = endOf(new Prefix(releasedLength, truncations));
+    released.forEach(each -> releasedLength = Math.max(releasedLength, endOf(each)));
+    released.clear();
+    return followEdits(layout.truncations());
   }
 
   private CompletableFuture<Void> followEdits(Truncations cuts) {
+    state.enter(State.EDITING);
     List<MirrorStep> edits = new ArrayList<>();
     if (cuts.count() > truncations) {
       long unchanged = Math.max(firstOffset, cuts.unchangedSince(truncations));
@@ -464,6 +561,6 @@ final class FileCopy {
               source, firstOffset, Math.max(0, firstOffset - Math.max(length, expectedFrom))));
       length = Math.max(length, firstOffset);
     }
-    return apply(edits);
+    return apply(edits).thenRun(this::becomeReady);
   }
 }

@@ -3,6 +3,7 @@ package io.oncefs.client.mirror;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.mirror.MirrorStep;
@@ -170,34 +171,30 @@ final class ActiveFile {
   private CompletableFuture<Void> pollNow(long bytesMax) {
     named = false;
     long began = link.now();
-    long before = copy.length();
     settle = null;
     return unlessGone(
         link.atSource(cluster -> cluster.measure(copy.source, Long.MAX_VALUE))
             .thenCompose(
-                measured -> {
-                  Prefix goal =
-                      new Prefix(measured.length(), measured.layout().truncations().count());
-                  Measurement measurement = new Measurement(goal, began, link.now());
-                  return copy.copy(goal, bytesMax)
-                      .thenCompose(
-                          copied -> {
-                            grewNanos = copy.length() != before ? link.now() : grewNanos;
-                            boolean complete = noteProgress(measurement);
-                            dueNanos =
-                                link.now()
-                                    + (complete
-                                        ? Math.max(
-                                            PAUSE_NANOS_MIN,
-                                            Math.min(
-                                                PAUSE_NANOS_MAX,
-                                                (link.now() - grewNanos) / IDLE_SHARE))
-                                        : 0);
-                            return sealIfIdle(measured.layout().openTail());
-                          })
-                      .thenCompose(done -> copy.settle(measured.layout()))
-                      .thenAccept(step -> settle = named ? null : step.orElse(null));
-                }));
+                measured -> copyMeasured(measured.length(), measured.layout(), began, bytesMax)));
+  }
+
+  private CompletableFuture<Void> copyMeasured(
+      long length, FileLayout layout, long beganNanos, long bytesMax) {
+    long before = copy.length();
+    Prefix goal = new Prefix(length, layout.truncations().count());
+    Measurement measurement = new Measurement(goal, beganNanos, link.now());
+    return copy.copy(goal, bytesMax)
+        .thenRun(() -> scheduleNextPoll(measurement, copy.length() != before))
+        .thenCompose(copied -> sealIfIdle(layout.openTail()))
+        .thenCompose(done -> copy.settle(layout))
+        .thenAccept(step -> settle = named ? null : step.orElse(null));
+  }
+
+  private void scheduleNextPoll(Measurement measurement, boolean grew) {
+    grewNanos = grew ? link.now() : grewNanos;
+    long pauseNanos =
+        Math.max(PAUSE_NANOS_MIN, Math.min(PAUSE_NANOS_MAX, (link.now() - grewNanos) / IDLE_SHARE));
+    dueNanos = link.now() + (noteProgress(measurement) ? pauseNanos : 0);
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -120,14 +121,14 @@ final class ActiveFiles {
 
   /** Waits for work on some files, and keeps polling the others meanwhile. */
   CompletableFuture<Void> pollOthersDuring(CompletableFuture<Void> work, Set<FileId> sources) {
-    return link.repeat(
-        () ->
-            link.within(POLL_WAIT_NANOS, work)
-                .thenCompose(
-                    ended ->
-                        ended
-                            ? completedFuture(false)
-                            : pollDue(sources).thenApply(polled -> true)));
+    return link.repeat(() -> pollUnlessEnded(work, sources));
+  }
+
+  private CompletableFuture<Boolean> pollUnlessEnded(
+      CompletableFuture<Void> work, Set<FileId> except) {
+    return link.within(POLL_WAIT_NANOS, work)
+        .thenCompose(
+            ended -> ended ? completedFuture(false) : pollDue(except).thenApply(polled -> true));
   }
 
   /** See {@link ActiveFile#requireWhole}. */
@@ -152,23 +153,21 @@ final class ActiveFiles {
 
   /** Reads the active copies from the target, and ends those that were removed with a directory. */
   CompletableFuture<Void> load() {
-    long[] after = {0};
-    return link.repeat(
-        () ->
-            list(List.of(), after[0])
-                .thenCompose(
-                    page -> {
-                      List<MirrorStep.RemoveFile> removed =
-                          page.stream()
-                              .filter(MirrorCopy::removed)
-                              .map(each -> new MirrorStep.RemoveFile(each.source()))
-                              .toList();
-                      removed.forEach(each -> forget(each.source()));
-                      page.forEach(each -> after[0] = each.source().value());
-                      return link.apply(removed)
-                          .thenCompose(applied -> add(page))
-                          .thenApply(added -> page.size() == Limits.PAGE_MAX);
-                    }));
+    return link.forEachPage(0L, after -> list(List.of(), after).thenCompose(this::loadPage));
+  }
+
+  private CompletableFuture<Optional<Long>> loadPage(List<MirrorCopy> page) {
+    List<MirrorStep.RemoveFile> removed =
+        page.stream()
+            .filter(MirrorCopy::removed)
+            .map(each -> new MirrorStep.RemoveFile(each.source()))
+            .toList();
+    removed.forEach(each -> forget(each.source()));
+    Optional<Long> next =
+        page.size() == Limits.PAGE_MAX
+            ? Optional.of(page.get(page.size() - 1).source().value())
+            : Optional.empty();
+    return link.apply(removed).thenCompose(applied -> add(page)).thenApply(added -> next);
   }
 
   /** Takes those of the steps whose files are not active yet. */
@@ -189,14 +188,11 @@ final class ActiveFiles {
   CompletableFuture<Void> findHeld(List<FileId> sources) {
     return link.inOrder(
         Link.pages(sources, Limits.PAGE_MAX),
-        page ->
-            list(page, 0)
-                .thenAccept(
-                    copies ->
-                        copies.forEach(
-                            copy ->
-                                among(List.of(copy.source()))
-                                    .forEach(each -> each.held = copy.state().held()))));
+        page -> list(page, 0).thenAccept(copies -> copies.forEach(this::noteHeld)));
+  }
+
+  private void noteHeld(MirrorCopy copy) {
+    among(List.of(copy.source())).forEach(each -> each.held = copy.state().held());
   }
 
   private CompletableFuture<List<MirrorCopy>> list(List<FileId> sources, long startAfter) {

@@ -6,6 +6,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.security.Permission;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -52,27 +53,25 @@ final class Ancestors {
                         : permissions(
                             parentOf(settings.target()),
                             request -> link.askTarget(request, MasterReply.Permissions.class)))
-                    .thenAccept(
-                        target ->
-                            source.stream()
-                                .filter(
-                                    each ->
-                                        !isOpen(each)
-                                            && target.stream()
-                                                .noneMatch(other -> isAsStrict(other, each)))
-                                .findFirst()
-                                .ifPresent(
-                                    guard ->
-                                        warn.accept(
-                                            "a directory above "
-                                                + settings.source()
-                                                + " on the source has "
-                                                + guard
-                                                + ", but none above "
-                                                + settings.target()
-                                                + " on the target is as strict; more users can"
-                                                + " reach the copy until you use chown and chmod"
-                                                + " there"))));
+                    .thenAccept(target -> warning(settings, source, target).ifPresent(warn)));
+  }
+
+  private static Optional<String> warning(
+      MirrorSettings settings, List<Permission> source, List<Permission> target) {
+    return source.stream()
+        .filter(
+            each -> !isOpen(each) && target.stream().noneMatch(other -> isAsStrict(other, each)))
+        .findFirst()
+        .map(
+            guard ->
+                "a directory above "
+                    + settings.source()
+                    + " on the source has "
+                    + guard
+                    + ", but none above "
+                    + settings.target()
+                    + " on the target is as strict; more users can reach the copy until you use"
+                    + " chown and chmod there");
   }
 
   private static boolean isOpen(Permission directory) {

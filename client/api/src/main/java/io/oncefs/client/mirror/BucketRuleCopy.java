@@ -9,6 +9,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties.Attribute;
+import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.mirror.BucketRuleFiles;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.security.Permission;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -57,14 +59,15 @@ final class BucketRuleCopy {
                         link::askTarget,
                         secure,
                         path -> link.settings.reversed().targetPathOf(path) == null ? null : path)
-                    .thenCompose(
-                        actual -> {
-                          Set<Key> keys = new LinkedHashSet<>(wanted.keySet());
-                          keys.addAll(actual.keySet());
-                          return link.inOrder(
-                              keys.iterator(),
-                              key -> copy(key, secure, wanted.get(key), actual.get(key)));
-                        }));
+                    .thenCompose(actual -> copy(secure, wanted, actual)));
+  }
+
+  private CompletableFuture<Void> copy(
+      boolean secure, Map<Key, Rules> wanted, Map<Key, Rules> actual) {
+    Set<Key> keys = new LinkedHashSet<>(wanted.keySet());
+    keys.addAll(actual.keySet());
+    return link.inOrder(
+        keys.iterator(), key -> copy(key, secure, wanted.get(key), actual.get(key)));
   }
 
   private CompletableFuture<?> copy(
@@ -97,29 +100,38 @@ final class BucketRuleCopy {
       Site site, boolean secure, Function<String, @Nullable String> targetPath) {
     Map<Key, Rules> all = new LinkedHashMap<>();
     String directory = BucketRuleFiles.directory(secure);
-    String[] after = {""};
-    return link.repeat(
-            () ->
+    return link.forEachPage(
+            "",
+            after ->
                 site.ask(
-                        new MasterRequest.ListDirectory(directory, after[0], Limits.PAGE_MAX),
+                        new MasterRequest.ListDirectory(directory, after, Limits.PAGE_MAX),
                         MasterReply.Page.class)
-                    .thenCompose(
-                        page -> {
-                          page.entries()
-                              .forEach(
-                                  each -> after[0] = each.path().substring(directory.length() + 1));
-                          return link.inOrder(
-                                  page.entries().iterator(),
-                                  each -> add(site, each.path(), targetPath, all))
-                              .thenApply(added -> !page.complete() && !page.entries().isEmpty());
-                        }))
+                    .thenCompose(page -> addPage(site, page, targetPath, all)))
         .exceptionallyCompose(BucketRuleCopy::unlessMissing)
         .thenApply(listed -> all);
   }
 
+  private CompletableFuture<Optional<String>> addPage(
+      Site site,
+      MasterReply.Page page,
+      Function<String, @Nullable String> targetPath,
+      Map<Key, Rules> all) {
+    List<FileStatus> entries = page.entries();
+    Optional<String> next =
+        page.complete() || entries.isEmpty()
+            ? Optional.empty()
+            : Optional.of(nameOf(entries.get(entries.size() - 1).path()));
+    return link.inOrder(entries.iterator(), each -> add(site, each.path(), targetPath, all))
+        .thenApply(added -> next);
+  }
+
+  private static String nameOf(String path) {
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+
   private CompletableFuture<Void> add(
       Site site, String path, Function<String, @Nullable String> targetPath, Map<Key, Rules> all) {
-    Matcher name = BucketRuleFiles.NAME.matcher(path.substring(path.lastIndexOf('/') + 1));
+    Matcher name = BucketRuleFiles.NAME.matcher(nameOf(path));
     if (!name.matches()) {
       return Link.done();
     }

@@ -4,7 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -21,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -158,21 +161,21 @@ final class CommitReplay {
         parts.stream()
             .map(each -> new NewPart(each.copy().target, each.copy().chunkBytes))
             .toList();
-    List<Long> lengths = parts.stream().map(Part::bytes).toList();
+
     return step(id -> new TransactionChange.AddTransactionParts(id, transaction, added))
         .thenCompose(
             status ->
-                status.state().isDecided()
-                    ? completedFuture(status)
-                    : link.inParallel(
-                            IntStream.range(0, parts.size()).boxed().toList(),
-                            i -> stage(parts.get(i), status.parts().get(i).staged()))
-                        .thenCompose(
-                            staged ->
-                                step(
-                                    id ->
-                                        new TransactionChange.CommitTransaction(
-                                            id, transaction, lengths))));
+                status.state().isDecided() ? completedFuture(status) : stageAndCommit(status));
+  }
+
+  private CompletableFuture<TransactionStatus> stageAndCommit(TransactionStatus status) {
+    List<Long> lengths = parts.stream().map(Part::bytes).toList();
+    return link.inParallel(
+            IntStream.range(0, parts.size()).boxed().toList(),
+            i -> stage(parts.get(i), status.parts().get(i).staged()))
+        .thenCompose(
+            staged ->
+                step(id -> new TransactionChange.CommitTransaction(id, status.id(), lengths)));
   }
 
   private CompletableFuture<Void> stage(Part part, FileId staged) {
@@ -181,26 +184,28 @@ final class CommitReplay {
                 cluster
                     .appender(staged, WriterSettings.DEFAULT)
                     .thenApply(appender -> Map.entry(cluster, appender)))
-        .thenCompose(
-            opened ->
-                forEachPiece(
-                        part, piece -> link.atTarget(cluster -> opened.getValue().append(piece)))
-                    .whenComplete((written, thrown) -> opened.getKey().close(opened.getValue())));
+        .thenCompose(opened -> appendAndClose(part, opened.getKey(), opened.getValue()));
+  }
+
+  private CompletableFuture<Void> appendAndClose(
+      Part part, ClusterSession target, AppendSession appender) {
+    return forEachPiece(part, piece -> link.atTarget(cluster -> appender.append(piece)))
+        .whenComplete((written, thrown) -> target.close(appender));
   }
 
   /** Reads a part in pieces that each fit into one record. */
   private CompletableFuture<Void> forEachPiece(
       Part part, Function<Slice, CompletableFuture<?>> consumer) {
-    long[] at = {part.start()};
-    return link.repeat(
-        () ->
-            part.copy()
-                .read(at[0], Math.min(part.end(), at[0] + part.copy().chunkBytes))
-                .thenCompose(
-                    piece -> {
-                      at[0] += piece.length();
-                      return consumer.apply(piece).thenApply(consumed -> at[0] < part.end());
-                    }));
+    return link.forEachPage(part.start(), offset -> readPiece(part, offset, consumer));
+  }
+
+  /** Yields the offset of the next piece, if there is one. */
+  private static CompletableFuture<Optional<Long>> readPiece(
+      Part part, long offset, Function<Slice, CompletableFuture<?>> consumer) {
+    return part.copy()
+        .read(offset, Math.min(part.end(), offset + part.copy().chunkBytes))
+        .thenCompose(piece -> consumer.apply(piece).thenApply(consumed -> offset + piece.length()))
+        .thenApply(next -> next < part.end() ? Optional.of(next) : Optional.empty());
   }
 
   private CompletableFuture<TransactionStatus> step(

@@ -20,10 +20,12 @@ import io.oncefs.runtime.Host;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -294,6 +296,24 @@ final class Link {
                     result.complete(null);
                   }
                 });
+  }
+
+  /**
+   * Runs an operation on each page. It yields the position of the next page, or nothing after the
+   * last.
+   */
+  <P> CompletableFuture<Void> forEachPage(
+      P first, Function<P, CompletableFuture<Optional<P>>> operation) {
+    AtomicReference<P> position = new AtomicReference<>(first);
+    return repeat(
+        () ->
+            operation
+                .apply(Objects.requireNonNull(position.get()))
+                .thenApply(
+                    next -> {
+                      next.ifPresent(position::set);
+                      return next.isPresent();
+                    }));
   }
 
   /** Runs an operation on each item, in order. */

@@ -210,8 +210,11 @@ final class MirrorSession {
                                     new MirrorStep.Heartbeat(
                                         active.lagMillis(), active.problem()))))
                     .thenApply(sent -> true)),
-        load(status, feed)
-            .thenCompose(loaded -> link.repeat(() -> round(feed).thenApply(done -> true))));
+        load(status, feed).thenCompose(loaded -> runRounds(feed)));
+  }
+
+  private CompletableFuture<Void> runRounds(FeedReader feed) {
+    return link.repeat(() -> round(feed).thenApply(done -> true));
   }
 
   /** A bucket may not have been copied yet, so a failure leaves its rules to the next time. */
@@ -283,19 +286,7 @@ final class MirrorSession {
                       ? recordProgress(feed)
                       : prepareForArrivals(events).thenCompose(prepared -> apply(events));
               return changes.thenCompose(
-                  changed -> {
-                    applied = new Applied(feed.copy(), link.inherits());
-                    root.onApplied(events);
-                    if (events.stream().anyMatch(each -> root.isRoot(each.event()))) {
-                      // A switchover has frozen the source, and waits for the last bytes.
-                      active.hurry();
-                    }
-                    if (page.more()) {
-                      return Link.done();
-                    }
-                    active.onFeedApplied(began);
-                    return names.onFeedApplied(began);
-                  });
+                  changed -> onPageApplied(feed, events, page.more(), began));
             })
         .thenCompose(done -> root.pollIfDue(feed))
         .thenCompose(done -> active.pollDue())
@@ -308,6 +299,21 @@ final class MirrorSession {
                   ? onCaughtUp(feed, began)
                   : Link.done();
             });
+  }
+
+  private CompletableFuture<Void> onPageApplied(
+      FeedReader feed, List<Delivery> events, boolean more, long beganNanos) {
+    applied = new Applied(feed.copy(), link.inherits());
+    root.onApplied(events);
+    if (events.stream().anyMatch(each -> root.isRoot(each.event()))) {
+      // A switchover has frozen the source, and waits for the last bytes.
+      active.hurry();
+    }
+    if (more) {
+      return Link.done();
+    }
+    active.onFeedApplied(beganNanos);
+    return names.onFeedApplied(beganNanos);
   }
 
   private CompletableFuture<Void> recordProgress(FeedReader feed) {

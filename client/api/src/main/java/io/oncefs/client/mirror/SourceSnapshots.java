@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -92,19 +93,19 @@ final class SourceSnapshots {
   }
 
   private CompletableFuture<Void> removeExempt(Set<String> paths) {
-    long[] after = {0};
-    return link.repeat(
-        () ->
-            paths.isEmpty()
-                ? completedFuture(false)
-                : link.askTarget(
-                        new MasterRequest.ListRetentions(after[0]), MasterReply.Retentions.class)
-                    .thenApply(
-                        page -> {
-                          page.entries().forEach(each -> paths.remove(each.path()));
-                          after[0] = page.next();
-                          return page.next() != 0;
-                        }));
+    return link.forEachPage(0L, after -> removeExempt(paths, after));
+  }
+
+  private CompletableFuture<Optional<Long>> removeExempt(Set<String> paths, long after) {
+    if (paths.isEmpty()) {
+      return completedFuture(Optional.empty());
+    }
+    return link.askTarget(new MasterRequest.ListRetentions(after), MasterReply.Retentions.class)
+        .thenApply(
+            page -> {
+              page.entries().forEach(each -> paths.remove(each.path()));
+              return page.next() == 0 ? Optional.empty() : Optional.of(page.next());
+            });
   }
 
   /** A snapshot that is newer than the last event has no copy yet. */

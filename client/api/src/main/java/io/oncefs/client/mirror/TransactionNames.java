@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -174,16 +175,16 @@ final class TransactionNames {
   private CompletableFuture<Map<String, NamedCommit>> list(
       String path, Function<MasterRequest, CompletableFuture<MasterReply.Commits>> ask) {
     Map<String, NamedCommit> all = new TreeMap<>();
-    String[] after = {""};
-    return link.repeat(
-            () ->
-                ask.apply(new MasterRequest.ListCommits(path, after[0]))
-                    .thenApply(
-                        page -> {
-                          page.commits().forEach(each -> all.put(each.name(), each));
-                          after[0] = page.next();
-                          return !page.next().isEmpty();
-                        }))
+    return link.forEachPage(
+            "",
+            after ->
+                ask.apply(new MasterRequest.ListCommits(path, after))
+                    .thenApply(page -> addPage(page, all)))
         .thenApply(listed -> all);
+  }
+
+  private static Optional<String> addPage(MasterReply.Commits page, Map<String, NamedCommit> all) {
+    page.commits().forEach(each -> all.put(each.name(), each));
+    return page.next().isEmpty() ? Optional.empty() : Optional.of(page.next());
   }
 }

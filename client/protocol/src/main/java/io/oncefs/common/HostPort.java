@@ -39,6 +39,21 @@ public record HostPort(String host, int port) {
   }
 
   /**
+   * Parses an address that a user has given, and names its origin in the error.
+   *
+   * @param name the option, argument or setting that the text came from
+   * @throws IllegalArgumentException if the text is empty or malformed
+   */
+  public static HostPort parseNamed(String name, String text) {
+    Checks.argument(!text.isBlank(), "%s is empty; give it as HOST:PORT", name);
+    try {
+      return parse(text);
+    } catch (IllegalArgumentException malformed) {
+      throw new IllegalArgumentException(name + ": " + malformed.getMessage(), malformed);
+    }
+  }
+
+  /**
    * Parses an address whose port may be left out. An IPv6 address needs its brackets even then,
    * because its last group could be meant as a port.
    *

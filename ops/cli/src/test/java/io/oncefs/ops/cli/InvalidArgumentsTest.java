@@ -3,16 +3,21 @@ package io.oncefs.ops.cli;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.oncefs.common.ClusterId;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.s3.GatewaySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,5 +163,15 @@ class InvalidArgumentsTest {
         CommandResult.run("format", "chunkserver", "--cluster", cluster, "--dir", file.toString());
     assertEquals(5, result.exit(), result.toString());
     assertTrue(result.err().contains(file + " cannot be formatted: it is a file"), result.err());
+  }
+
+  @Test
+  void namesTheOriginOfAnEmptyAddress() {
+    assertUsage("the server's address (the first argument) is empty", "log-level", "");
+    Config config = ConfigFactory.parseMap(Map.of("oncefs.gateway.address", ""));
+    assertEquals(
+        "oncefs.gateway.address is empty; give it as HOST:PORT",
+        assertThrows(IllegalArgumentException.class, () -> GatewaySettings.of(config))
+            .getMessage());
   }
 }

@@ -58,7 +58,8 @@ public record GatewaySettings(
 
   /** Reads a configuration that {@link #RULES} have validated. */
   public static GatewaySettings of(Config config) {
-    HostPort address = HostPort.parse(config.getString(PREFIX + "address"));
+    HostPort address =
+        HostPort.parseNamed(PREFIX + "address", config.getString(PREFIX + "address"));
     String bind = config.getString(PREFIX + "bind");
     return new GatewaySettings(
         config.getString(FileConfig.MASTERS),

@@ -174,4 +174,11 @@ class BadInputTest {
     assertEquals(10, health.exit(), health.out());
     assertTrue(health.out().contains("TOO_FEW_CHUNKSERVERS"), health.out());
   }
+
+  @Test
+  void namesTheArgumentWithAnEmptyAddress() {
+    assertRefused(2, "(the first argument) is empty", cluster.run("raft", "add", ""));
+    assertRefused(
+        2, "an argument that names a master is empty", cluster.run("raft", "snapshot", ""));
+  }
 }

@@ -58,7 +58,8 @@ public final class LogLevelCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
-    String typed = HostPort.parse(server).toString();
+    String typed =
+        HostPort.parseNamed("the server's address (the first argument)", server).toString();
     if (logger != null && level == null) {
       throw new CommandFailure(ExitCode.USAGE, "give a level after the logger, such as debug");
     }

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.HostPort;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
@@ -74,6 +75,7 @@ abstract class QuorumCommands {
     for (String name :
         selected == null || selected.isEmpty() ? List.copyOf(statuses.keySet()) : selected) {
       String master = masters.named(name).orElse(name);
+      HostPort.parseNamed("an argument that names a master", master);
       JsonNode status = statuses.get(master);
       long index = changes.snapshot(master);
       grid.row(master, status == null ? null : status.at("/node/id").asText(), index);
@@ -135,6 +137,7 @@ abstract class QuorumCommands {
       throws CommandFailure, InterruptedException {
     Masters masters = Masters.of(cluster);
     String master = masters.withAddress(address).orElse(address);
+    HostPort.parseNamed("the master's address (the first argument)", master);
     QuorumChanges changes = changes(cluster);
     JsonNode leader = changes.leader();
     JsonNode joiner = status(masters.client(), master);

@@ -65,7 +65,8 @@ public final class MirrorPair {
    * Both clusters need feature level 9.
    *
    * @param timeout how long to wait for the mirror, before and after the source becomes read-only
-   * @param progress receives a line for each stage, and must not block
+   * @param progress receives a line for each stage, and every 5 seconds what it is waiting for. It
+   *     must not block
    * @throws Unavailable if the mirror has not caught up in time. The source is then writable again,
    *     unless the message says otherwise.
    * @throws PreconditionFailed if the target was promoted without a switchover, or the mirror has

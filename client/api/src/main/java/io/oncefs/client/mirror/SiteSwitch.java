@@ -53,7 +53,7 @@ public final class SiteSwitch implements AutoCloseable {
    *
    * @param timeoutNanos how long to wait for the mirror, before and after the source is frozen. The
    *     source is then writable again.
-   * @param log receives a line for each stage
+   * @param log receives a line for each stage, and every few seconds what it is waiting for
    */
   public CompletableFuture<Void> switchover(long timeoutNanos, Consumer<String> log) {
     return onLoop(new Switchover(forward, backward, timeoutNanos, log)::run);

@@ -66,6 +66,10 @@ final class SwitchState {
     state = next;
   }
 
+  boolean is(State other) {
+    return state == other;
+  }
+
   /** Enters the last state, and returns the command's result. */
   CompletableFuture<Void> finish() {
     enter(State.DONE);

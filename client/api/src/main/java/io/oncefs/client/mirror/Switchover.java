@@ -45,6 +45,9 @@ final class Switchover {
   /** A switchover freezes the source only once the lag is this small, to keep the outage short. */
   private static final long LAG_MILLIS_MAX = 10_000;
 
+  /** The time between two reports of what the switchover is waiting for. */
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private static final String STILL_FROZEN =
       "the source may still be read-only, so repeat or cancel the switchover";
 
@@ -68,6 +71,9 @@ final class Switchover {
 
   /** The id of the last source file that was paired with its copy. */
   private long lastAdopted;
+
+  /** How long the present wait may last before its obstacle is reported. */
+  private long reportAfterNanos;
 
   Switchover(Link forward, Link backward, long timeoutNanos, Consumer<String> log) {
     this.forward = forward;
@@ -246,7 +252,13 @@ final class Switchover {
       return "the mirror is still sorting out the diverged data of its reversal";
     }
     long lagMillis = target.heartbeatMillis() + target.silentMillis() - target.currentMillis();
-    return lagMillis <= LAG_MILLIS_MAX ? "" : "the mirror is " + lagMillis / 1_000 + " s behind";
+    return lagMillis <= LAG_MILLIS_MAX
+        ? ""
+        : "the mirror is "
+            + lagMillis / 1_000
+            + " s behind, and must be within "
+            + LAG_MILLIS_MAX / 1_000
+            + " s";
   }
 
   private static String describe(MirrorStatus target) {
@@ -335,6 +347,8 @@ final class Switchover {
   /** Polls until the obstacle is the empty text, and otherwise fails with the last one. */
   private CompletableFuture<Void> await(Supplier<CompletableFuture<String>> obstacle) {
     long began = forward.now();
+    // Draining always takes a moment, and has been announced.
+    reportAfterNanos = state.is(State.DRAINING) ? REPORT_NANOS : 0;
     return forward.repeat(
         () -> obstacle.get().thenCompose(found -> onPolled(found, forward.now() - began)));
   }
@@ -345,6 +359,16 @@ final class Switchover {
       return completedFuture(false);
     } else if (waitedNanos >= timeoutNanos) {
       return Link.refuse(Kind.UNAVAILABLE, "timed out: " + obstacle);
+    }
+    if (waitedNanos >= reportAfterNanos) {
+      reportAfterNanos = waitedNanos + REPORT_NANOS;
+      long leftSeconds = TimeUnit.NANOSECONDS.toSeconds(timeoutNanos - waitedNanos - 1) + 1;
+      log.accept(
+          "waiting up to "
+              + leftSeconds
+              + " s"
+              + (state.is(State.CATCHING_UP) ? ", while the source stays writable: " : ": ")
+              + obstacle);
     }
     long pauseNanos = Math.max(POLL_NANOS, Math.min(20 * POLL_NANOS, waitedNanos / 10));
     return forward.pause(pauseNanos).thenApply(paused -> true);

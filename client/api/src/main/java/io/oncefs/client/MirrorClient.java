@@ -90,7 +90,8 @@ final class MirrorClient {
         status.isComplete(),
         cluster == null ? "" : cluster.masters(),
         status.details().diverged(),
-        status.details().incomplete());
+        status.details().incomplete(),
+        status.details().warning());
   }
 
   void promote(String path, boolean force) throws OnceFsException {

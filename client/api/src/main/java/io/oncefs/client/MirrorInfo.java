@@ -24,6 +24,8 @@ import java.util.List;
  *     empty if there is none
  * @param incomplete the first 100 files and directories that are not copied completely, if they are
  *     known
+ * @param warning why data that the source encrypts in its tiers is not encrypted here, such as a
+ *     key that this cluster lacks; empty if there is no such data. It does not stop the mirror.
  */
 public record MirrorInfo(
     String path,
@@ -37,11 +39,42 @@ public record MirrorInfo(
     boolean complete,
     String sourceMasters,
     String diverged,
-    List<String> incomplete) {
+    List<String> incomplete,
+    String warning) {
 
   /** Copies the list. */
   public MirrorInfo {
     incomplete = List.copyOf(incomplete);
+  }
+
+  /** Creates the state of a mirror without a warning. */
+  public MirrorInfo(
+      String path,
+      String source,
+      State state,
+      Instant lastHeartbeat,
+      Instant currentAsOf,
+      long skippedBytes,
+      long skippedEntries,
+      String problem,
+      boolean complete,
+      String sourceMasters,
+      String diverged,
+      List<String> incomplete) {
+    this(
+        path,
+        source,
+        state,
+        lastHeartbeat,
+        currentAsOf,
+        skippedBytes,
+        skippedEntries,
+        problem,
+        complete,
+        sourceMasters,
+        diverged,
+        incomplete,
+        "");
   }
 
   /** Creates the state of a mirror without the details of feature level 9. */

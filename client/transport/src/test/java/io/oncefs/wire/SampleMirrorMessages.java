@@ -175,7 +175,14 @@ final class SampleMirrorMessages {
                     "",
                     0,
                     new MirrorStatus.Details(
-                        46, CLUSTER, SwitchStage.REUSING, 47, "/old", true, List.of("/b/f"))))),
+                        46,
+                        CLUSTER,
+                        SwitchStage.REUSING,
+                        47,
+                        "/old",
+                        true,
+                        List.of("/b/f"),
+                        "no key")))),
         new MasterReply.Copies(
             List.of(
                 new MirrorCopy(FILE, copy, 29, 30, true),

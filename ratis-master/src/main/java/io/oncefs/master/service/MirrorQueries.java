@@ -1,6 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.mirror.EncryptionWarnings;
 import io.oncefs.master.core.mirror.IncompleteCopies;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.MirrorTables;
@@ -28,7 +29,7 @@ final class MirrorQueries {
           index.all().stream()
               .sorted(Comparator.comparing(MirrorStatus::phase))
               .limit(Limits.PAGE_MAX)
-              .map(each -> withSilence(index, each, now))
+              .map(each -> asReported(rows, each, now))
               .toList());
     }
     String problem = FilePath.problemWith(request.path());
@@ -42,7 +43,7 @@ final class MirrorQueries {
             : List.of(
                 withIncomplete(
                     rows,
-                    withSilence(index, index.status(request.path(), mirror.row()), now),
+                    asReported(rows, index.status(request.path(), mirror.row()), now),
                     mirror.row())));
   }
 
@@ -55,16 +56,20 @@ final class MirrorQueries {
   }
 
   /**
-   * Adds the time since the last heartbeat.
+   * Adds what is not stored: the time since the last heartbeat, and the warning.
    *
    * @param now its cluster time is 0 on a follower, which has only its wall clock
    */
-  static MirrorStatus withSilence(MirrorIndex index, MirrorStatus status, Stamp now) {
-    Stamp renewed = Objects.requireNonNull(index.at(status.path())).row().lease().renewed();
-    return status.silentFor(
-        now.clusterTimeMillis() == 0
-            ? now.wallMillis() - renewed.wallMillis()
-            : now.clusterTimeMillis() - renewed.clusterTimeMillis());
+  static MirrorStatus asReported(RowSource rows, MirrorStatus status, Stamp now) {
+    MirrorIndex.Enclosing mirror = Objects.requireNonNull(new MirrorIndex(rows).at(status.path()));
+    Stamp renewed = mirror.row().lease().renewed();
+    String warning = new EncryptionWarnings(rows, mirror.directory()).describe();
+    return status
+        .with(status.details().withWarning(warning))
+        .silentFor(
+            now.clusterTimeMillis() == 0
+                ? now.wallMillis() - renewed.wallMillis()
+                : now.clusterTimeMillis() - renewed.clusterTimeMillis());
   }
 
   /**

@@ -29,7 +29,7 @@ public record MirrorSummary(
         index.hasMirrors()
             ? index.all().stream()
                 .filter(each -> each.phase() != MirrorStatus.Phase.PROMOTED)
-                .map(each -> MirrorQueries.withSilence(index, each, now))
+                .map(each -> MirrorQueries.asReported(rows, each, now))
                 .toList()
             : List.of();
     return new MirrorSummary(

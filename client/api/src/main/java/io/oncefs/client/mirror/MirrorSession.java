@@ -12,12 +12,16 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.file.EntryState;
+import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.mirror.SourceCluster;
 import io.oncefs.protocol.mirror.SwitchStage;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,6 +47,10 @@ final class MirrorSession {
   private final Completeness completeness;
   private boolean stagingCleared;
   private final Runnable onProgress;
+  private final Consumer<String> warn;
+
+  /** The keys of the policies that could not be copied. */
+  private final Set<String> reportedKeys = new HashSet<>();
 
   private @Nullable Applied applied;
 
@@ -65,6 +73,7 @@ final class MirrorSession {
       Consumer<String> warn) {
     this.applied = applied;
     this.onProgress = onProgress;
+    this.warn = warn;
     this.link = link;
     this.settings = link.settings;
     this.holder = holder;
@@ -281,6 +290,9 @@ final class MirrorSession {
         .thenCompose(
             page -> {
               List<Delivery> events = feed.accept(page);
+              if (!link.inherits()) {
+                events.forEach(each -> warnIfEncrypted(each.event()));
+              }
               CompletableFuture<Void> changes =
                   events.isEmpty() && !feed.cursor().equals(before)
                       ? recordProgress(feed)
@@ -314,6 +326,23 @@ final class MirrorSession {
     }
     active.onFeedApplied(beganNanos);
     return names.onFeedApplied(beganNanos);
+  }
+
+  /** A target below feature level 9 gets no policies, so it cannot report their keys itself. */
+  private void warnIfEncrypted(FeedEvent event) {
+    FeedEvent.Detail detail = event.detail();
+    EntryState state = detail == null ? null : detail.state();
+    EntryState.Extras extras = state == null ? null : state.extras();
+    FileProperties.Policy policy = extras == null ? null : extras.policy();
+    if (policy != null && !policy.key().isEmpty() && reportedKeys.add(policy.key())) {
+      warn.accept(
+          "the source encrypts "
+              + event.path()
+              + " with the key "
+              + policy.key()
+              + ", but the target is below feature level 9; a storage policy there moves the"
+              + " copy to its tier without encryption");
+    }
   }
 
   private CompletableFuture<Void> recordProgress(FeedReader feed) {

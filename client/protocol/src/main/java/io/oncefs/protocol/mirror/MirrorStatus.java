@@ -46,6 +46,8 @@ public record MirrorStatus(
    * @param late whether some copies are {@linkplain MirrorStep.Postpone postponed}
    * @param incomplete the paths of the first of those, and of the entries that were moved in and
    *     are not complete; empty in a list of all mirrors
+   * @param warning why data that the source encrypts is not encrypted here; empty if there is none,
+   *     or if the master is of version 0.3.0
    */
   public record Details(
       long id,
@@ -54,7 +56,8 @@ public record MirrorStatus(
       long sourceMirror,
       String diverged,
       boolean late,
-      List<String> incomplete) {
+      List<String> incomplete,
+      String warning) {
     public static final Details NONE =
         new Details(0, null, SwitchStage.NONE, 0, "", false, List.of());
 
@@ -64,8 +67,24 @@ public record MirrorStatus(
       incomplete = List.copyOf(incomplete);
     }
 
+    /** Creates details without a warning. */
+    public Details(
+        long id,
+        @Nullable SourceCluster cluster,
+        SwitchStage stage,
+        long sourceMirror,
+        String diverged,
+        boolean late,
+        List<String> incomplete) {
+      this(id, cluster, stage, sourceMirror, diverged, late, incomplete, "");
+    }
+
+    public Details withWarning(String text) {
+      return new Details(id, cluster, stage, sourceMirror, diverged, late, incomplete, text);
+    }
+
     public Details withIncomplete(List<String> paths) {
-      return new Details(id, cluster, stage, sourceMirror, diverged, late, paths);
+      return new Details(id, cluster, stage, sourceMirror, diverged, late, paths, warning);
     }
   }
 

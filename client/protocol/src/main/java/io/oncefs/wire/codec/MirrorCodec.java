@@ -134,7 +134,8 @@ final class MirrorCodec {
             .setSourceMirror(details.sourceMirror())
             .setDiverged(details.diverged())
             .setLate(details.late())
-            .addAllIncomplete(details.incomplete());
+            .addAllIncomplete(details.incomplete())
+            .setWarning(details.warning());
     SourceCluster cluster = details.cluster();
     return (cluster == null ? to : to.setCluster(SwitchStepCodec.write(cluster))).build();
   }
@@ -147,7 +148,8 @@ final class MirrorCodec {
         from.getSourceMirror(),
         from.getDiverged(),
         from.getLate(),
-        from.getIncompleteList());
+        from.getIncompleteList(),
+        from.getWarning());
   }
 
   static CopiesReply write(MasterReply.Copies reply) {

@@ -264,7 +264,8 @@ public final class MirrorCommand {
             "skippedEntries",
             "complete",
             "problem",
-            "from");
+            "from",
+            "warning");
     try (OnceFs fs = cluster.connect()) {
       for (MirrorInfo each : fs.mirrors()) {
         boolean ended =
@@ -279,7 +280,8 @@ public final class MirrorCommand {
             each.skippedEntries(),
             each.complete(),
             each.problem(),
-            each.sourceMasters());
+            each.sourceMasters(),
+            each.warning());
       }
     }
     options.output().print(grid);

@@ -4,9 +4,10 @@ import io.oncefs.common.ShellWord;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the mirrors into this cluster that do not keep their copies current. */
+/** Reports the mirrors into this cluster that do not keep their copies current and encrypted. */
 final class MirrorProblems {
 
   /** The limit of the alert {@code OnceFSMirrorBehind}. */
@@ -15,7 +16,21 @@ final class MirrorProblems {
   private MirrorProblems() {}
 
   static List<Problem> of(List<MirrorStatus> mirrors) {
-    return mirrors.stream().map(MirrorProblems::of).filter(Objects::nonNull).toList();
+    return Stream.concat(
+            mirrors.stream().map(MirrorProblems::of).filter(Objects::nonNull),
+            mirrors.stream()
+                .filter(each -> !each.details().warning().isEmpty())
+                .map(MirrorProblems::unencrypted))
+        .toList();
+  }
+
+  private static Problem unencrypted(MirrorStatus mirror) {
+    return problem(
+        "MIRROR_UNENCRYPTED",
+        mirror,
+        "does not encrypt what its source does: " + mirror.details().warning(),
+        "create the key, or give that path a policy that has a key or keeps it replicated; see"
+            + " oncefs mirror status");
   }
 
   private static @Nullable Problem of(MirrorStatus mirror) {

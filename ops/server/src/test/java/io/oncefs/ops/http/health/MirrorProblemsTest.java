@@ -56,4 +56,15 @@ class MirrorProblemsTest {
     assertEquals("MIRROR_FAILING", problem.code());
     assertEquals("the mirror into /copy cannot continue: the feed is gone", problem.message());
   }
+
+  @Test
+  void reportsAMissingKeyOfAMirrorThatFollows() {
+    MirrorStep.Progress progress = new MirrorStep.Progress(new FeedPosition(1, 2, 3), false);
+    MirrorStatus mirror =
+        new MirrorStatus("/copy", "/logs", Phase.FOLLOWING, progress, NOW, NOW, 0, 0, "")
+            .with(MirrorStatus.Details.NONE.withWarning("no key"));
+    assertEquals(
+        List.of("MIRROR_UNENCRYPTED"),
+        MirrorProblems.of(List.of(mirror)).stream().map(Problem::code).toList());
+  }
 }

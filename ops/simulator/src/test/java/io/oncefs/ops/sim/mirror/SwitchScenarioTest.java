@@ -4,6 +4,7 @@ import static io.oncefs.ops.sim.mirror.Site.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Failure.Kind;
@@ -21,6 +22,7 @@ import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.EntryState;
@@ -33,9 +35,11 @@ import io.oncefs.protocol.mirror.MirrorStatus.Activity;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.mirror.SwitchStage;
 import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -395,5 +399,53 @@ class SwitchScenarioTest {
                 west.warnings::add)
             .start());
     assertEquals(List.of(), west.warnings);
+  }
+
+  @Test
+  void aSwitchoverSaysWhatItWaitsFor() {
+    east.create("/logs/a");
+    west.follow(east, "/logs", false).close();
+    west.pause(15);
+    List<String> lines = new ArrayList<>();
+    assertEquals(
+        Kind.UNAVAILABLE,
+        west.failureOf(command(east, west, LOGS).switchover(8 * SECOND, lines::add)));
+    String obstacle =
+        " s, while the source stays writable: the mirror is \\d+ s behind, and must be within 10 s";
+    assertLinesMatch(List.of("waiting up to 8" + obstacle, "waiting up to 3" + obstacle), lines);
+  }
+
+  private void encrypt(String path) {
+    Tier tier = new Tier("cold", "", "region", "bucket", "", 1);
+    KeyVersion key = east.cluster.keys.addVersion("pii");
+    east.await(
+        east.session().change(id -> new TierChange.SetTier(id, tier), MasterReply.Deleted.class));
+    east.await(
+        east.session()
+            .change(
+                id -> new TierChange.ChangeKey(id, TierChange.ChangeKey.Action.ACTIVATE, key, ""),
+                MasterReply.Deleted.class));
+    east.create(path);
+    east.change(
+        id ->
+            new FileChange.SetPolicy(id, path, new FileProperties.Policy("cold", 0, false, "pii")));
+  }
+
+  @Test
+  void theStatusNamesAKeyThatTheTargetLacks() {
+    encrypt("/logs/secret");
+    west.follow(east, "/logs", false);
+    String warning = west.status("/logs").details().warning();
+    assertTrue(
+        warning.contains("lacks the key pii, which the source's policy for /logs/secret"), warning);
+  }
+
+  @Test
+  void theProcessWarnsIfTheTargetIsTooOldForKeys() {
+    encrypt("/logs/secret");
+    Site old = new Site(scheduler, 3, FeatureLevel.V8);
+    old.follow(east, "/logs", false);
+    assertLinesMatch(
+        List.of("the source encrypts /logs/secret with the key pii, .*"), old.warnings);
   }
 }

@@ -13,6 +13,7 @@ import io.oncefs.master.core.namespace.MirrorTables.SourceKey;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.core.namespace.UnplacedCopies;
 import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.rows.Keys.Present;
@@ -55,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MirroredTree {
   /** Hides an entry until its own permission is known. */
-  static final Permission PRIVATE = new Permission("", "", 0b111_000_000);
+  static final Permission PRIVATE = UnplacedCopies.PRIVATE;
 
   final CopiedSettings settings;
   final DivergedData diverged;

@@ -23,4 +23,9 @@ public final class AppenderStopped extends OnceFsException {
   public boolean isRetriable() {
     return true;
   }
+
+  @Override
+  public boolean isRefusedByMirror() {
+    return getCause() instanceof OnceFsException first && first.isRefusedByMirror();
+  }
 }

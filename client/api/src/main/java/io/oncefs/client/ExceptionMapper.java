@@ -1,6 +1,7 @@
 package io.oncefs.client;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failures;
 import io.oncefs.client.session.common.OperationFailed;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -14,7 +15,9 @@ final class ExceptionMapper {
   private ExceptionMapper() {}
 
   static OnceFsException of(Failure failure) {
-    String message = failure.message();
+    // Only a final failure may say this. The same refusal can also explain an unknown outcome.
+    boolean inMirror = failure.isRefusedByMirror();
+    String message = inMirror ? Failures.notStored(failure) : failure.message();
     long detail = failure.detail();
     return switch (failure.kind()) {
       case NOT_FOUND -> new NotFound(message);
@@ -47,9 +50,9 @@ final class ExceptionMapper {
       case ROLLED_BACK -> new RolledBack(message);
       case DEADLINE_EXCEEDED -> new DeadlineExceeded(message);
       case FINISHED -> new FileFinished(message);
-      case PERMISSION_DENIED -> new PermissionDenied(message);
+      case PERMISSION_DENIED -> new PermissionDenied(message, inMirror);
       case UPGRADE_REQUIRED -> new UpgradeRequired(message);
-      case READ_ONLY -> new ReadOnly(message);
+      case READ_ONLY -> new ReadOnly(message, inMirror);
       case QUOTA_EXCEEDED -> new QuotaExceeded(message, detail);
       case TRUNCATED -> new Truncated(message, detail);
       case TRIMMED -> new Trimmed(message, detail);

@@ -22,4 +22,17 @@ public class OnceFsException extends IOException {
   public boolean isRetriable() {
     return false;
   }
+
+  /**
+   * Returns whether a write was refused because its tree is a mirror, or is becoming one in a
+   * switchover or a reversal. The refused record or change was not stored and never will be, so it
+   * can be sent to the other site. This says nothing about earlier calls, and a stream may have
+   * stored a prefix of its bytes.
+   *
+   * <p>Such a refusal is a {@link ReadOnly}, a {@link PermissionDenied}, or an {@link
+   * AppenderStopped} that one of them has caused.
+   */
+  public boolean isRefusedByMirror() {
+    return false;
+  }
 }

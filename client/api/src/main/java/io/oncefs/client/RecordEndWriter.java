@@ -115,6 +115,13 @@ final class RecordEndWriter {
       } catch (LimitExceeded | PermissionDenied refused) {
         warn(file.toString(), refused);
         return;
+      } catch (ReadOnly refused) {
+        if (!refused.isRefusedByMirror()) {
+          throw refused;
+        }
+        // The records are stored, so their writer must not be told to send them to the other site.
+        LOG.warn("cannot mark the end of the last record of {}, which is now in a mirror", file);
+        return;
       }
     }
   }

@@ -5,6 +5,7 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.QuotaExceeded;
+import io.oncefs.client.ReadOnly;
 import io.oncefs.client.Resolution;
 import io.oncefs.client.WriterExpired;
 import io.oncefs.client.WriterFenced;
@@ -180,7 +181,7 @@ final class OnceFsOutputStream extends OutputStream
       appender.resolve(Appender.SEQUENCE_MAX);
     } catch (WriterFenced | WriterExpired fenced) {
       throw new LeaseLost(path, fenced);
-    } catch (QuotaExceeded | PermissionDenied refused) {
+    } catch (QuotaExceeded | PermissionDenied | ReadOnly refused) {
       LOG.debug("{} is complete, but its lease cannot be checked", path, refused);
     }
   }

@@ -263,6 +263,9 @@ final class OutputStreams implements Closeable {
     try {
       return fs.appender(file.id()).writer(LEASE).open();
     } catch (PermissionDenied notTheOwner) {
+      if (notTheOwner.isRefusedByMirror()) {
+        throw notTheOwner;
+      }
       return fs.appender(file.id()).writer("@" + session.identity().user() + "/" + LEASE).open();
     }
   }

@@ -14,6 +14,7 @@ import io.oncefs.protocol.ChunkRequest.Replay;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.WriterRow.Life;
+import io.oncefs.protocol.mirror.MirrorRefusals;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replays {
   static final Refused READ_ONLY =
-      new Refused(
-          Code.PERMISSION_DENIED,
-          0,
-          "the file is in a mirror, which is read-only; write to the source that"
-              + " `oncefs mirror status` names");
+      new Refused(Code.PERMISSION_DENIED, 0, MirrorRefusals.BY_PRIMARY);
 
   /** The nonce of the writers that are opened here. No client holds their epochs. */
   private static final long NONCE = 1;

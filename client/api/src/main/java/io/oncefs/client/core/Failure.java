@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public record Failure(
     Kind kind, String message, long detail, @Nullable WriterId writer, @Nullable Failure earlier) {
 
+  /** The detail of {@link Kind#READ_ONLY} and {@link Kind#PERMISSION_DENIED} in a mirror. */
+  static final long IN_MIRROR = -1;
+
   public Failure(Kind kind, String message, long detail, @Nullable WriterId writer) {
     this(kind, message, detail, writer, null);
   }
@@ -100,6 +103,11 @@ public record Failure(
   /** Returns whether the masters refused to open a tail, so that the last chunk is sealed. */
   public boolean isRefusalToGrow() {
     return kind == Kind.FINISHED || kind == Kind.QUOTA_EXCEEDED || kind == Kind.READ_ONLY;
+  }
+
+  /** Returns whether a write was refused because its tree is a mirror, or is becoming one. */
+  public boolean isRefusedByMirror() {
+    return (kind == Kind.READ_ONLY || kind == Kind.PERMISSION_DENIED) && detail == IN_MIRROR;
   }
 
   /** Returns whether the request got no final answer, so that repeating it may succeed. */

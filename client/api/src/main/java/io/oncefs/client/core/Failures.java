@@ -4,6 +4,7 @@ import io.oncefs.client.core.Failure.Kind;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.mirror.MirrorRefusals;
 
 /** Creates failures whose messages explain the cause and name the next step. */
 public final class Failures {
@@ -104,11 +105,20 @@ public final class Failures {
     return Failure.of(Kind.NOT_FOUND, "not written: " + noFile.message());
   }
 
+  /** Describes a mirror's refusal of a write that is known not to be stored. */
+  public static String notStored(Failure refusal) {
+    return "a mirror refused this write, and stored nothing of it: " + refusal.message();
+  }
+
   /** Fails an append that follows a failed one. */
   public static Failure notSentAfter(Failure earlier) {
     return new Failure(
         Kind.APPENDER_STOPPED,
-        "not written, because an earlier append failed (" + earlier + "); open the appender again",
+        earlier.isRefusedByMirror()
+            ? notStored(earlier)
+            : "not written, because an earlier append failed ("
+                + earlier
+                + "); open the appender again",
         0,
         null,
         earlier);
@@ -124,7 +134,9 @@ public final class Failures {
           case PERMISSION_DENIED -> Kind.PERMISSION_DENIED;
           default -> Kind.UNAVAILABLE;
         };
-    return Failure.of(kind, refused.message(), refused.detail());
+    boolean inMirror =
+        kind == Kind.PERMISSION_DENIED && MirrorRefusals.isFromPrimary(refused.message());
+    return Failure.of(kind, refused.message(), inMirror ? Failure.IN_MIRROR : refused.detail());
   }
 
   /** Converts a master's failure reply. */
@@ -148,7 +160,8 @@ public final class Failures {
           case PRECONDITION_FAILED -> Kind.PRECONDITION_FAILED;
           case UNAVAILABLE, OUTCOME_UNKNOWN -> Kind.UNAVAILABLE;
         };
-    return Failure.of(kind, failed.message(), failed.detail());
+    boolean inMirror = kind == Kind.READ_ONLY && MirrorRefusals.isFromMaster(failed.message());
+    return Failure.of(kind, failed.message(), inMirror ? Failure.IN_MIRROR : failed.detail());
   }
 
   /**

@@ -61,7 +61,10 @@ final class Outbox<T> {
     }
     for (SentRequest<T> next = next(nowNanos); next != null; next = next(nowNanos)) {
       List<AppendRecord> records = new ArrayList<>(next.records().size());
-      next.records().forEach(each -> records.add(each.record()));
+      for (PendingRecord<T> each : next.records()) {
+        each.markSentTo(to);
+        records.add(each.record());
+      }
       PendingRecord<T> first = next.first();
       long acked = window.ackedThrough(lastOffered);
       Append append =

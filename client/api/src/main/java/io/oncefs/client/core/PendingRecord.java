@@ -13,6 +13,7 @@ final class PendingRecord<T> {
   private final long offeredNanos;
   private final long deadlineNanos;
   private int copies;
+  private boolean mayBeStored;
   private boolean settled;
 
   PendingRecord(
@@ -69,6 +70,15 @@ final class PendingRecord<T> {
   /** Whether more than one copy may have reached a primary. */
   boolean wasSentAgain() {
     return copies > 1;
+  }
+
+  void markSentTo(Tail tail) {
+    mayBeStored |= tail.info().description().mirrorVersion() == 0;
+  }
+
+  /** Whether a copy was sent to a tail that accepts appends, which that of a mirror never does. */
+  boolean mayBeStored() {
+    return mayBeStored;
   }
 
   void markSettled() {

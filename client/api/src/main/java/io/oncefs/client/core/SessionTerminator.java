@@ -84,6 +84,10 @@ final class SessionTerminator<T> {
       case SEQUENCE_REUSED -> failFirst(first, Failures.sequenceReused(first.sequence()));
       default -> {
         Failure failure = Failures.ofRefusal(refused);
+        if (failure.isRefusedByMirror()) {
+          // The file's earlier tails are sealed, so their records are final.
+          yield mayBeInFile(first, failure) ? searchAll(failure) : failFirst(first, failure);
+        }
         yield first.wasSentAgain() ? failInDoubt(first, failure) : failFirst(first, failure);
       }
     };
@@ -92,13 +96,17 @@ final class SessionTerminator<T> {
   /** Searches for each record that was sent, because an earlier copy may have been committed. */
   private Failure searchAll(Failure failure) {
     for (PendingRecord<T> each : window.clear()) {
-      if (each.wasSent()) {
+      if (mayBeInFile(each, failure)) {
         effects.add(new Search<>(each.ticket(), each.sequence(), failure));
       } else {
         fail(each.ticket(), failure);
       }
     }
     return failure;
+  }
+
+  private boolean mayBeInFile(PendingRecord<T> record, Failure refusal) {
+    return refusal.isRefusedByMirror() ? record.mayBeStored() : record.wasSent();
   }
 
   /** Fails the first record. The later ones cannot have been accepted without it. */

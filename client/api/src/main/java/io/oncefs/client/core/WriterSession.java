@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *       for failed preconditions. After any other failure, nothing more is sent.
  *   <li>A reply without an outcome proves nothing, so the record is sent again until its deadline.
  *       A record that was sent and then times out fails with {@link Kind#OUTCOME_UNKNOWN}.
+ *   <li>A record fails with a mirror's refusal only if it is in no chunk. If a copy was sent before
+ *       the tree became a mirror, the record is searched for.
  *   <li>A refusal is trusted only if it concerns the oldest unsettled record. Unless it is {@link
  *       RetryCause#FINAL}, it must also come from a tail that a master reported after that record
  *       was offered.

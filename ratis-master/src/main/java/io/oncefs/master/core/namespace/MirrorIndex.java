@@ -18,6 +18,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.mirror.MirrorCopy;
+import io.oncefs.protocol.mirror.MirrorRefusals;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.SiteLocalPaths;
 import io.oncefs.protocol.mirror.SwitchStage;
@@ -103,10 +104,7 @@ public final class MirrorIndex {
   private @Nullable Refused refusalIfDiverged(@Nullable FileRow file) {
     return file != null && isDiverged(file)
         ? new Refused(
-            Code.READ_ONLY,
-            "the file was moved to "
-                + tree.pathOf(file.id())
-                + ", because another site has taken over; write to that site")
+            Code.READ_ONLY, MirrorRefusals.ofDivergedFile(String.valueOf(tree.pathOf(file.id()))))
         : null;
   }
 
@@ -159,13 +157,7 @@ public final class MirrorIndex {
   }
 
   private static Refused readOnly(String path, SwitchStage stage) {
-    return new Refused(
-        Code.READ_ONLY,
-        path
-            + (stage.isSource()
-                ? " is read-only, because a switchover is moving its writers to another site"
-                : " is a mirror, which is read-only; write to the source that"
-                    + " `oncefs mirror status` names"));
+    return new Refused(Code.READ_ONLY, MirrorRefusals.ofTree(path, stage));
   }
 
   /** Returns the {@link io.oncefs.protocol.ChunkDescription#mirrorVersion} of a file's tail. */

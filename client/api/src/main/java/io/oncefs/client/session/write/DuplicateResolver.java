@@ -137,7 +137,8 @@ final class DuplicateResolver {
       Failure unknown = unknown(sequence, problem, ifAbsent);
       boolean freed =
           failure.kind() == Failure.Kind.TRUNCATED || failure.kind() == Failure.Kind.RECORD_TRIMMED;
-      if (freed && (isFence(ifAbsent) || ifAbsent.isRefusalToGrow())) {
+      if (freed
+          && (isFence(ifAbsent) || ifAbsent.isRefusalToGrow() || ifAbsent.isRefusedByMirror())) {
         context.when(
             successors.ruleOut(sequence, firstChunk),
             absent -> context.fail(ticket.outcome(), ifAbsent),

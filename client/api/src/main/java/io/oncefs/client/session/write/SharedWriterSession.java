@@ -83,14 +83,34 @@ public final class SharedWriterSession {
         .thenApply(WriterRow::lastSequence)
         .exceptionallyCompose(
             thrown ->
-                OperationFailed.failureOf(thrown).isRefusalToGrow()
-                    ? readSealedSequence()
-                    : CompletableFuture.failedFuture(thrown));
+                OperationFailed.failureOf(thrown).isRefusedByMirror()
+                    ? readMirroredSequence()
+                    : readSealedIfNoTail(thrown));
   }
 
   private CompletableFuture<Long> readSealedSequence() {
     return FinishedFileWriters.find(context, tails.get().file(), writer)
         .thenApply(row -> row.map(WriterRow::lastSequence).orElse(0L));
+  }
+
+  /** The open tail of a copy lists its writers, although it opens none. */
+  private CompletableFuture<Long> readMirroredSequence() {
+    return new WriterAdmin(context, tails.get())
+        .list(writer, 1)
+        .thenApply(
+            page ->
+                page.rows().stream()
+                    .filter(row -> row.writer().equals(writer))
+                    .map(WriterRow::lastSequence)
+                    .findAny()
+                    .orElse(0L))
+        .exceptionallyCompose(this::readSealedIfNoTail);
+  }
+
+  private CompletableFuture<Long> readSealedIfNoTail(Throwable thrown) {
+    return OperationFailed.failureOf(thrown).isRefusalToGrow()
+        ? readSealedSequence()
+        : CompletableFuture.failedFuture(thrown);
   }
 
   /** One append with its retries. */
@@ -157,18 +177,30 @@ public final class SharedWriterSession {
       return readLastSequence(deadlineNanos).thenApply(last -> new Result(kind, offset, last));
     }
 
-    /** A file that is finished or over its quota may have the record already. */
+    /** A file that is finished, over its quota or in a mirror may have the record already. */
     private CompletableFuture<Result> answerWithoutTail(Failure failure) {
-      if (!failure.isRefusalToGrow()) {
+      if (!failure.isRefusalToGrow() && !failure.isRefusedByMirror()) {
         return OperationFailed.future(failure);
       }
-      return readSealedSequence()
+      return (failure.isRefusedByMirror()
+              ? readMirroredSequence()
+                  .exceptionallyCompose(
+                      thrown -> onUnreadable(failure, OperationFailed.failureOf(thrown)))
+              : readSealedSequence())
           .thenCompose(
               last ->
                   last < record.sequence()
                       ? OperationFailed.future(failure)
                       : CompletableFuture.completedFuture(
                           new Result(requests > 0 ? Kind.SUPERSEDED : Kind.CONFLICT, -1, last)));
+    }
+
+    /** Without the writer's sequence, a refusal holds only for a record that was never sent. */
+    private CompletableFuture<Long> onUnreadable(Failure refusal, Failure cause) {
+      return OperationFailed.future(
+          requests == 0
+              ? refusal
+              : Failure.of(Failure.Kind.UNAVAILABLE, refusal.message() + "; " + cause.message()));
     }
 
     private CompletableFuture<Result> fail(Failure failure) {

@@ -307,6 +307,23 @@ public final class Appends {
       // Nothing was appended since the upload, and opening a writer would change the ETag.
       return false;
     }
+    try {
+      return isRecordedByWriter(request, writers, file);
+    } catch (OnceFsException failed) {
+      // A mirror opens no writers, so it cannot say whether an earlier attempt has stored these
+      // bytes.
+      if (failed.isRefusedByMirror() && hasSameBytes(request, file)) {
+        throw new S3Error(
+            Code.ServiceUnavailable,
+            "An earlier attempt may have stored this append, and the object is now in a mirror."
+                + " Repeat the request at the other site.");
+      }
+      throw failed;
+    }
+  }
+
+  private static boolean isRecordedByWriter(Request request, Writers writers, FileInfo file)
+      throws IOException {
     for (int generation = 0; ; generation++) {
       Appender writer = request.writer(writers, file, generation);
       // This also fails if the appender is stale, so its last sequence is current afterwards.
@@ -336,12 +353,16 @@ public final class Appends {
         return false;
       } else if (writer.get().lastSequence() == request.sequence()) {
         // The sequence is also used up by an append whose condition has failed.
-        try (InputStream stored =
-            fs.channel(file).stream(
-                request.offset(), request.offset() + request.bytes().length, 0)) {
-          return Arrays.equals(request.bytes(), stored.readAllBytes());
-        }
+        return hasSameBytes(request, file);
       }
+    }
+  }
+
+  private static boolean hasSameBytes(Request request, FileInfo file) throws IOException {
+    try (InputStream stored =
+        request.caller().fs().channel(file).stream(
+            request.offset(), request.offset() + request.bytes().length, 0)) {
+      return Arrays.equals(request.bytes(), stored.readAllBytes());
     }
   }
 

@@ -87,7 +87,9 @@ public final class S3Error extends IOException {
   /** Translates a failure of the cluster. Where a retry can help, the status makes SDKs retry. */
   public static S3Error of(OnceFsException failure) {
     String message = String.valueOf(failure.getMessage());
-    if (failure instanceof PermissionDenied || failure instanceof ReadOnly) {
+    if (failure instanceof PermissionDenied
+        || failure instanceof ReadOnly
+        || failure.isRefusedByMirror()) {
       return new S3Error(Code.AccessDenied, message);
     } else if (failure instanceof QuotaExceeded) {
       return new S3Error(Code.QuotaExceeded, message);

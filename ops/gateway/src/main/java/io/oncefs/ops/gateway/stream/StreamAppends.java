@@ -7,6 +7,7 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.ReadOnly;
 import io.oncefs.client.SharedWriter;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.gateway.store.Caller;
@@ -126,7 +127,7 @@ public final class StreamAppends {
     boolean close = request.close() && Objects.equals(latest, producer);
     StreamOffset next =
         close
-            ? finish(stream, new byte[0])
+            ? (bytes.length == 0 ? finish(stream, bytes) : finishAfterAppend(stream))
             : end < 0 ? stream.end() : offsetAfter(stream, offsets, end);
     return new Result(stream, next, end >= 0 && bytes.length > 0, close, latest);
   }
@@ -146,7 +147,20 @@ public final class StreamAppends {
       }
       // The atomic way needs a temporary file, and so the right to write the directory.
       long unused = anonymous.append(stream, last);
+      return finishAfterAppend(stream);
+    }
+  }
+
+  /** The body is stored, so the answer must not say that a mirror has refused it. */
+  private static StreamOffset finishAfterAppend(StreamFile stream) throws IOException {
+    try {
       return finish(stream, new byte[0]);
+    } catch (ReadOnly refused) {
+      if (!refused.isRefusedByMirror()) {
+        throw refused;
+      }
+      throw StreamError.unavailable(
+          "the body is stored, but the stream is in a mirror; close it at the other site");
     }
   }
 

@@ -22,6 +22,7 @@ public final class StreamError extends IOException {
 
   private final int status;
   private boolean routine;
+  private boolean refusedByMirror;
   private final LinkedHashMap<String, String> headers = new LinkedHashMap<>();
 
   public StreamError(int status, String message) {
@@ -66,7 +67,11 @@ public final class StreamError extends IOException {
   /** Translates a failure of the cluster. */
   public static StreamError of(OnceFsException failure) {
     String message = String.valueOf(failure.getMessage());
-    if (failure instanceof NotFound
+    if (failure.isRefusedByMirror()) {
+      StreamError error = new StreamError(403, message);
+      error.refusedByMirror = true;
+      return error;
+    } else if (failure instanceof NotFound
         || failure instanceof IsADirectory
         || failure instanceof NotADirectory) {
       return new StreamError(404, message);
@@ -85,6 +90,18 @@ public final class StreamError extends IOException {
     }
     // This includes a file that was cut or trimmed during a read. The retry gets the exact answer.
     return unavailable(message);
+  }
+
+  /**
+   * Returns what a producer gets instead of this status 403. A producer takes any 403 for a fenced
+   * epoch, and may then renumber its requests. Status 405 is the protocol's answer for a stream
+   * that accepts no appends.
+   */
+  public StreamError forProducer() {
+    String message = String.valueOf(getMessage());
+    return refusedByMirror
+        ? new StreamError(405, message).with("Allow", "GET, HEAD, OPTIONS")
+        : unauthorized(message);
   }
 
   /** Adds a header, and returns this error. */

@@ -187,8 +187,7 @@ final class Exchange {
     } else if (error.status() == 403
         && !error.headers().containsKey(Producer.EPOCH)
         && http.getHeaders().contains(Producer.ID)) {
-      // A producer takes any 403 for a fenced epoch, and may then renumber its requests.
-      fail(StreamError.unauthorized(String.valueOf(error.getMessage())));
+      fail(error.forProducer());
     } else if (!bodyRead) {
       bodyRead = true;
       var unused = BodyReader.read(http, bodies, error).whenComplete((none, same) -> fail(error));

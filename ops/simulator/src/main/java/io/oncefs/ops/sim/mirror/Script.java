@@ -31,7 +31,7 @@ abstract class Script {
   final ActorWorkload.Run run;
 
   private final SimCluster cluster;
-  private final SimClient client;
+  final SimClient client;
   private int stepsLeft;
   private boolean ended;
 

@@ -16,6 +16,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.file.FileProperties;
+import io.oncefs.protocol.file.FileStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ final class SiteWriters extends Script {
   /** The notes that this site has acknowledged. */
   final List<String> notes = new ArrayList<>();
 
-  /** The notes that it has refused as read-only. A user would send them to the other site. */
+  /** The notes that it has refused as a mirror. A user would send them to the other site. */
   final List<String> refused = new ArrayList<>();
 
   private final SiteTree site;
@@ -79,16 +80,7 @@ final class SiteWriters extends Script {
     return switch (random.nextInt(16)) {
       case 0, 1, 2 -> appendRecord(session);
       case 3, 4, 5 -> commit(session);
-      case 6, 7, 8 ->
-          append(session, site.root() + NOTES, bytes("<" + unique + ">"))
-              .whenComplete(
-                  (done, thrown) -> {
-                    if (thrown == null) {
-                      notes.add("<" + unique + ">");
-                    } else if (OperationFailed.failureOf(thrown).kind() == Failure.Kind.READ_ONLY) {
-                      refused.add("<" + unique + ">");
-                    }
-                  });
+      case 6, 7, 8 -> appendNote(session, unique);
       case 9, 10 -> append(session, edited, anyBytes(2_000));
       case 11 ->
           create(session, edited)
@@ -127,9 +119,40 @@ final class SiteWriters extends Script {
     };
   }
 
+  /** Appends a note, and records whether it was acknowledged or refused. */
+  CompletableFuture<?> appendNote(ClusterSession session, String unique) {
+    String note = "<" + unique + ">";
+    String path = site.root() + NOTES;
+    // A mirror refuses to create a file even if it exists, which would hide its other refusals.
+    return find(session, NOTES)
+        .exceptionallyCompose(missing -> create(session, path).thenApply(FileStatus::file))
+        .thenCompose(file -> append(session, file, bytes(note)))
+        .whenComplete(
+            (done, thrown) -> {
+              if (thrown == null) {
+                notes.add(note);
+              } else {
+                onNoteFailed(note, OperationFailed.failureOf(thrown));
+              }
+            });
+  }
+
+  private void onNoteFailed(String note, Failure failure) {
+    if (failure.isRefusedByMirror()) {
+      refused.add(note);
+    } else if (failure.kind() == Failure.Kind.READ_ONLY
+        || failure.kind() == Failure.Kind.PERMISSION_DENIED) {
+      run.anomaly("the refusal of the note " + note + " does not name a mirror: " + failure);
+    }
+  }
+
   private static CompletableFuture<?> append(ClusterSession session, String path, Slice bytes) {
-    return create(session, path)
-        .thenCompose(file -> session.appender(file.file(), SimClient.WRITER_SETTINGS))
+    return create(session, path).thenCompose(file -> append(session, file.file(), bytes));
+  }
+
+  private static CompletableFuture<?> append(ClusterSession session, FileId file, Slice bytes) {
+    return session
+        .appender(file, SimClient.WRITER_SETTINGS)
         .thenCompose(
             appender ->
                 appender.append(bytes).whenComplete((done, thrown) -> session.close(appender)));

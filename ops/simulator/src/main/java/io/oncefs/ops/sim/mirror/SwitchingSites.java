@@ -44,6 +44,7 @@ final class SwitchingSites {
   private final List<SiteTree> sites;
   private final List<SimClient> operators;
   private final List<SiteWriters> writers;
+  private final List<UnacknowledgedWriter> unacknowledged = new ArrayList<>();
 
   /** For each site, the settings and the process of the mirror into it. */
   private final List<MirrorSettings> settings = new ArrayList<>();
@@ -71,6 +72,7 @@ final class SwitchingSites {
     this.writers = sites.stream().map(each -> new SiteWriters(each, run)).toList();
     this.oracle = new SwitchOracle(sites, coverage, run);
     for (int to = 0; to < 2; to++) {
+      unacknowledged.add(new UnacknowledgedWriter(sites.get(to), writers.get(to), run));
       settings.add(
           new MirrorSettings(
               sites.get(1 - to).root(),
@@ -117,6 +119,7 @@ final class SwitchingSites {
 
   void begin() {
     writers.forEach(Script::start);
+    unacknowledged.forEach(Script::start);
     operate();
   }
 
@@ -216,6 +219,7 @@ final class SwitchingSites {
                 : List.of(
                     "the sites are " + sites.get(0).mirror() + " and " + sites.get(1).mirror()));
     writers.forEach(Script::stop);
+    unacknowledged.forEach(UnacknowledgedWriter::finish);
     writers.forEach(Script::awaitEnd);
     // A command may still be waiting for the mirror.
     run.stepFor(11 * SECOND, "the last commands");

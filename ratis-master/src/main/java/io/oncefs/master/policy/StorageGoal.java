@@ -4,6 +4,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.namespace.UnplacedCopies;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.KeyIndex;
@@ -193,7 +194,8 @@ public final class StorageGoal {
     }
     PropertyIndex.AppliedPolicy applied = properties.policy(file);
     if (applied != null) {
-      return Optional.of(applied.policy());
+      boolean early = applied.policy().key().isEmpty() && UnplacedCopies.contains(rows, file);
+      return early ? Optional.empty() : Optional.of(applied.policy());
     }
     return file.isInSnapshot() ? Optional.empty() : Optional.of(new Policy(Tier.REPLICATED, 0));
   }

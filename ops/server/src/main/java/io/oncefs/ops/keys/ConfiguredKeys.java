@@ -34,7 +34,7 @@ public final class ConfiguredKeys implements KeyService {
 
   /** Returns the place that has a key, or would get it. */
   public KeyProvider providerOf(String name) throws IOException {
-    return vault == null || file.newest(name) > 0 ? file : vault;
+    return vault == null || file.has(name) ? file : vault;
   }
 
   private KeyProvider providerOf(KeyVersion key) throws KeyUnavailable {

@@ -295,13 +295,17 @@ public final class ConsumerWorkload extends SwitchableWorkload {
     }
   }
 
-  /** A read may find its file shorter, and the salvage may cut an output during a commit. */
+  /**
+   * A read may find its file shorter, and the salvage may cut an output during a commit. A restore
+   * that loses no entry still cuts off an undecided round, and keeps it in /lost+found.
+   */
   private boolean excuseRollback(Failure failure) {
+    boolean cut = failure.message().contains("was truncated during the transaction");
     return checks()
         .excuseIf(
             cluster.rollback.hasHappened()
-                && (failure.kind() == Failure.Kind.ROLLED_BACK
-                    || failure.message().contains("was truncated during the transaction")),
+                ? cut || failure.kind() == Failure.Kind.ROLLED_BACK
+                : cut && cluster.fileAt(LostAndFound.PATH).isPresent(),
             Excuse.FAILED_BY_RESTORE);
   }
 

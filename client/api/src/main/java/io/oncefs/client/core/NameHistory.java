@@ -23,8 +23,8 @@ public final class NameHistory {
   /** A restore raises the ids by at least 2^32, and a promotion by at least 2^24. */
   private static final long ID_GAP_MAX = 1L << 16;
 
-  /** Ids that differ by less were issued without a restore or a promotion between them. */
-  private static final long JUMP_MIN = 1L << 23;
+  /** A promotion raises the ids by less than this. */
+  private static final long RESTORE_GAP_MIN = 1L << 31;
 
   /** Another producer has committed the lost sequences, or later ones. */
   private static final long REPLACED = -1;
@@ -65,9 +65,11 @@ public final class NameHistory {
           || (last.sequence == sequence && id != 0 && last.id != 0 && last.id != id);
     }
 
-    /** Returns whether a restore or a promotion may lie between this commit and a later one. */
-    public boolean maySpanLoss(Acknowledged later) {
-      return id != 0 && later.id != 0 && Math.abs(later.id - id) >= JUMP_MIN;
+    /**
+     * Returns whether a restore may lie between this commit and a later one of the same cluster.
+     */
+    public boolean isBeforeRestore(Acknowledged later) {
+      return id != 0 && later.id - id >= RESTORE_GAP_MIN;
     }
 
     /** Returns whether the masters must find it by its id, unless they have lost it. */

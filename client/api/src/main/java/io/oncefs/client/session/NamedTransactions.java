@@ -8,6 +8,7 @@ import io.oncefs.client.core.NameHistory;
 import io.oncefs.client.core.NameHistory.Acknowledged;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.Printable;
 import io.oncefs.common.RecentlyUsed;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -19,6 +20,8 @@ import io.oncefs.runtime.Clock;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Begins named transactions, and sends the requests that their {@link NameHistory} needs.
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * the commit.
  */
 public final class NamedTransactions {
+  private static final Logger LOG = LoggerFactory.getLogger(NamedTransactions.class);
   private static final int NAMES_MAX = 10_000;
 
   private final ClusterSession session;
@@ -155,7 +159,7 @@ public final class NamedTransactions {
                 found.sequence() <= committed.sequence()
                         || NameHistory.areClose(found.id(), committed.id())
                     ? completedFuture(committed.isContradictedBy(found))
-                    : mayBeReplaced(committed, found, asked));
+                    : mayBeReplaced(name, committed, found, asked));
     return commitLost.thenAcceptBoth(
         isMissing(prepared, asked, false),
         (noCommit, noPrepared) -> {
@@ -166,14 +170,24 @@ public final class NamedTransactions {
   }
 
   /**
-   * A commit that another producer has overtaken counts as lost if nothing can prove that it has
-   * survived a jump of the ids.
+   * Decides about a commit that another producer has overtaken. After a restore, it counts as lost
+   * unless it can be looked up. On another cluster it only causes a warning, because a switchover
+   * loses nothing, and must stop no producer.
    */
   private CompletableFuture<Boolean> mayBeReplaced(
-      Acknowledged committed, Acknowledged last, ClusterId asked) {
-    return committed.isKeptBy(asked, clock.wallMillis())
-        ? isMissing(committed, asked, true)
-        : completedFuture(committed.maySpanLoss(last));
+      String name, Acknowledged committed, Acknowledged last, ClusterId asked) {
+    if (committed.isKeptBy(asked, clock.wallMillis())) {
+      return isMissing(committed, asked, true);
+    } else if (committed.cluster() == null || asked.equals(committed.cluster())) {
+      return completedFuture(committed.isBeforeRestore(last));
+    }
+    LOG.warn(
+        "sequence {} of {} was committed on another cluster, and another producer has continued"
+            + " here up to {}; after a failover, check that it has repeated the lost sequences",
+        committed.sequence(),
+        Printable.of(name),
+        last.sequence());
+    return completedFuture(false);
   }
 
   private synchronized void onLost(String name, Acknowledged lost, Acknowledged last) {

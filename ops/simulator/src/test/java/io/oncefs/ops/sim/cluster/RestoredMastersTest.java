@@ -1,8 +1,8 @@
 package io.oncefs.ops.sim.cluster;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Appended;
@@ -145,7 +145,7 @@ class RestoredMastersTest {
   @Test
   void aProducerIsToldOfAnOvertakenCommitThatItCannotLookUp() {
     backUp();
-    // This producer does not know which cluster has the commit, as after a failover.
+    // This producer does not know which cluster has the commit, so it cannot look it up.
     NamedTransactions producer = newClient().session().namedTransactions();
     producer.onReported(commit(client, 1));
     restore();

@@ -5,8 +5,10 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.NamedTransactions;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -103,12 +105,24 @@ final class Teller extends BankActor {
         failure -> next());
   }
 
+  /**
+   * A client cannot tell that a restore has lost nothing, if its commit is overtaken and too old to
+   * be looked up.
+   */
+  private boolean isUnprovable(Failure failure) {
+    return bank.checks()
+        .excuseIf(
+            failure.message().contains("may have taken back")
+                && site().read(rows -> new ChunkIndex(rows).hasRestoredChunks()),
+            Excuse.OVERTAKEN_AFTER_RESTORE);
+  }
+
   /** Rewinds after a loss, and skips a sequence that was aborted and then overtaken. */
   @Override
   void failed(Failure failure) {
     if (failure.kind() == Failure.Kind.ROLLED_BACK) {
       bank.require(
-          site().rollback.hasHappened() || failure.detail() < resumedAfter,
+          site().rollback.hasHappened() || failure.detail() < resumedAfter || isUnprovable(failure),
           "nothing was lost, but",
           failure);
       rewind();

@@ -139,6 +139,14 @@ public enum Excuse {
       Check.DISRUPTED_CALL,
       25,
       "a restore cut a file or held a commit back; each record must be accounted for at the end"),
+  OVERTAKEN_AFTER_RESTORE(
+      Check.DISRUPTED_CALL,
+      5,
+      "an overtaken commit could not be looked up; its producer must rewind, and double nothing"),
+  REFUSED_OBJECT_REPLACED(
+      Check.OBJECTS_IN_USE,
+      10,
+      "a chunk whose object was refused got another; every other new object must be deleted"),
   LENGTH_ROLLED_BACK(
       Check.ACCOUNT_LENGTH,
       40,

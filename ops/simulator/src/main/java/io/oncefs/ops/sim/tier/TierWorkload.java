@@ -296,14 +296,27 @@ public final class TierWorkload extends ActorWorkload {
     delete(client, REFUSED_FILE);
     run.stepFor(20 * SECOND, "the refusals to be noticed");
     setPolicy(client, RECALLED_FILE, new Policy(Tier.REPLICATED, 0));
-    for (int seconds = 0; !refused.containsAll(cluster.bucket.keys()) && seconds < 200; seconds++) {
+    for (int seconds = 0; hasOtherChunks(refused) && seconds < 200; seconds++) {
       run.stepFor(SECOND, RECALLED_FILE + " to move back");
     }
-    if (!refused.containsAll(cluster.bucket.keys())) {
+    if (hasOtherChunks(refused)) {
       run.anomaly("refused objects keep " + RECALLED_FILE + " in the bucket");
+    }
+    if (!refused.containsAll(cluster.bucket.keys())) {
+      checks().excuse(Excuse.REFUSED_OBJECT_REPLACED);
     }
     cluster.bucket.refuse(Set.of());
     delete(client, RECALLED_FILE);
+  }
+
+  /** Whether the bucket has an object of a chunk that none of these keys belongs to. */
+  private boolean hasOtherChunks(Set<String> objects) {
+    List<String> chunks = objects.stream().map(TierWorkload::withoutAttempt).toList();
+    return cluster.bucket.keys().stream().anyMatch(each -> !chunks.contains(withoutAttempt(each)));
+  }
+
+  private static String withoutAttempt(String key) {
+    return key.substring(0, key.lastIndexOf('-'));
   }
 
   /**

@@ -51,7 +51,9 @@ final class ArchiveSource implements AutoCloseable {
     if (readable.isEmpty()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
-          archive.location() + " has no archive that " + archive.keyFile() + " opens");
+          archive.location() + " has no archive that " + archive.keyFile() + " opens",
+          "put the newest copy of the key there; an older copy may restore an earlier state, if you"
+              + " name the cluster with --cluster-id");
     } else if (readable.size() > 1) {
       throw new CommandFailure(
           ExitCode.USAGE,

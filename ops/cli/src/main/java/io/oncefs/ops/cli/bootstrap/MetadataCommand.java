@@ -336,7 +336,7 @@ public final class MetadataCommand {
               + " nothing was done",
           "put its certificates into "
               + ShellQuote.of(ClusterFile.tlsBeside(configuration))
-              + ", and repeat this command");
+              + ", or repair that link, and repeat this command");
     } else if (drafted) {
       DurableFiles.publish(found.configuration(), configuration);
       options.say(

@@ -252,7 +252,13 @@ final class ManagedKey implements AutoCloseable {
       return step.run(new ConfiguredKeys(cluster.keys(), token).providerOf(key));
     } catch (IOException failed) {
       throw new CommandFailure(
-          ExitCode.UNAVAILABLE, String.valueOf(failed.getMessage()), null, failed);
+          ExitCode.UNAVAILABLE,
+          String.valueOf(failed.getMessage()),
+          key.equals(name)
+              ? null
+              : "the command checks every key of the cluster; for a key in Vault, set VAULT_TOKEN to a"
+                  + " token that may read it",
+          failed);
     }
   }
 

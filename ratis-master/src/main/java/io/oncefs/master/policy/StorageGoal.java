@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -187,6 +188,16 @@ public final class StorageGoal {
     return policies.size();
   }
 
+  /**
+   * The gateway keeps the parts of uploads outside their buckets, which may have keys. So the
+   * root's policy must not store them in clear text.
+   */
+  private boolean isInGatewayDirectory(FileId file, PropertyIndex.AppliedPolicy applied) {
+    return applied.setOn().equals(FileRow.ROOT)
+        && !applied.policy().tier().equals(Tier.REPLICATED)
+        && Objects.requireNonNullElse(tree.pathOf(file), "").startsWith("/.s3/uploads/");
+  }
+
   private Optional<Policy> lookUp(FileId id) {
     FileRow file = tree.row(id);
     if (file == null || !FileRow.ROOT.equals(tree.topOf(id))) {
@@ -194,7 +205,9 @@ public final class StorageGoal {
     }
     PropertyIndex.AppliedPolicy applied = properties.policy(file);
     if (applied != null) {
-      boolean early = applied.policy().key().isEmpty() && UnplacedCopies.contains(rows, file);
+      boolean early =
+          applied.policy().key().isEmpty()
+              && (UnplacedCopies.contains(rows, file) || isInGatewayDirectory(id, applied));
       return early ? Optional.empty() : Optional.of(applied.policy());
     }
     return file.isInSnapshot() ? Optional.empty() : Optional.of(new Policy(Tier.REPLICATED, 0));

@@ -76,6 +76,7 @@ final class KeyProtection {
                     rows ->
                         Optional.ofNullable(
                             needsSecondEntry(rows)
+                                    && new SourceKeys(rows).mayPassOn(change, logged.user())
                                 ? new SourceKeys(rows).of(change, logged.user())
                                 : null))
                 .orElse(null)
@@ -149,7 +150,11 @@ final class KeyProtection {
         Printable.of(entry.status().path()),
         entry.lostKey(),
         user == null ? "a client" : Printable.of(user.name()),
-        command.change() instanceof FileChange.SetPolicy ? "changed its policy" : "moved it");
+        command.change() instanceof FileChange.SetPolicy
+            ? "changed its policy"
+            : command.change() instanceof FileChange.Concat
+                ? "moved encrypted bytes into it"
+                : "moved it");
   }
 
   private static boolean needsSecondEntry(RowSource rows) {

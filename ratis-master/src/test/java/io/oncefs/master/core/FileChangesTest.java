@@ -536,4 +536,15 @@ class FileChangesTest {
   private void applyStep(ImageStep step) {
     assertEquals(new Result.Cleared(1), state.apply(new Command.ChangeImages(List.of(step))));
   }
+
+  @Test
+  void theRootsPolicyStoresNoPartOfAnUploadInClearText() {
+    ChunkId part = file("/.s3/uploads/user/id/1", 2).get(0);
+    file("/d/f", 1);
+    encryptInTier("/d", FeatureLevel.V10);
+    assertEquals(
+        StorageGoal.Goal.REPLICATED,
+        state.read(
+            rows -> new StorageGoal(rows, Long.MAX_VALUE).goalOf(new ChunkIndex(rows).row(part))));
+  }
 }

@@ -202,4 +202,30 @@ class KeyProtectionTest {
             .message();
     assertTrue(message.contains("encrypted with the key red"), message);
   }
+
+  @ParameterizedTest
+  @EnumSource(names = {"V9", "V10"})
+  void aConcatLeavesAnAdministratorsPolicyAloneAndSaysSo(FeatureLevel level) {
+    start(level);
+    change(id -> new FileChange.SetPolicy(id, "/first", REPLICATED));
+    assertEquals(
+        "red", change(id -> new FileChange.Concat(id, "/first", List.of("/plain/red/f"), false)));
+    assertEquals(REPLICATED, policyOf("/first"));
+  }
+
+  @Test
+  void aConcatWithinADirectoryMakesNoCopy() {
+    start(FeatureLevel.V10);
+    cluster.create("/plain/red/log");
+    change(id -> new FileChange.Concat(id, "/plain/red/log", List.of("/plain/red/f"), true));
+    assertEquals("red", move("/plain/red/log", "/log"));
+  }
+
+  @Test
+  void aFileThatReplacesACopyDoesNotGetItsKey() {
+    start(FeatureLevel.V10);
+    copyTo("/plain/copy");
+    move("/first", "/plain/copy");
+    assertEquals(PLAIN, policyOf("/plain/copy"));
+  }
 }

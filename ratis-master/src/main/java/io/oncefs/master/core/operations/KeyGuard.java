@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *       mirrors and the tiering then treat that policy like any other.
  *   <li>Clients make a copy under a temporary name, and then move it. So a move of a copy decides
  *       again whether it needs a policy of its own.
+ *   <li>A concat onto a file that has other bytes, another owner or its own policy counts as a
+ *       move.
  *   <li>Any other move, and a change of a policy, can remove a key. Its result then names that key.
  * </ul>
  */
@@ -47,7 +49,7 @@ final class KeyGuard {
   Result apply(Change change, Supplier<Result> application) {
     boolean moves =
         change instanceof MasterRequest.Rename || change instanceof FileChange.ReplaceIf;
-    boolean copies = SourceKeys.copies(change) && context.counters().supports(FeatureLevel.V10);
+    boolean copies = SourceKeys.copies(change);
     // A policy with a key needs a tier.
     if (!(moves || copies || change instanceof FileChange.SetPolicy)
         || context.counters().get(Counters.Counter.TIERS) == 0) {
@@ -67,15 +69,26 @@ final class KeyGuard {
   }
 
   private Result copy(Change change, Supplier<Result> application) {
-    Policy source = new SourceKeys(tables::table).of(change, context.user());
+    SourceKeys keys = new SourceKeys(tables::table);
+    Policy source = keys.of(change, context.user());
+    if (source == null) {
+      return application.get();
+    } else if (!keys.mayPassOn(change, context.user())) {
+      return reportLoss(source, application.get());
+    }
+    boolean isCopy =
+        change instanceof FileChange.Clone
+            || (change instanceof FileChange.Concat concat
+                && concat.sources().stream()
+                    .map(each -> context.walk(each).found())
+                    .anyMatch(each -> each != null && keepsKey(each.id())));
     Result result = application.get();
-    if (source == null || !(result instanceof Result.Entry entry)) {
+    if (!context.counters().supports(FeatureLevel.V10) || !(result instanceof Result.Entry entry)) {
       return result;
     }
     FileRow target = rowOf(entry);
     boolean gotPolicy = ensureKey(target, source);
-    if (gotPolicy
-        || (ownPolicy(target.id()) == null && !(change instanceof MasterRequest.Undelete))) {
+    if (gotPolicy || (isCopy && ownPolicy(target.id()) == null)) {
       namespace.set(NamespaceTables.KEEPS_KEY, target.id(), Present.HERE);
     }
     // The events of the other changes carry the policy to a mirror.

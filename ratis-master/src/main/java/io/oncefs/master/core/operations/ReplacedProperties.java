@@ -28,7 +28,10 @@ final class ReplacedProperties {
     Namespace namespace = context.namespace();
     TableSource tables = namespace.tables();
     Policy policy = tables.table(NamespaceTables.POLICIES).get(replaced);
-    if (policy != null && tables.table(NamespaceTables.POLICIES).get(file.id()) == null) {
+    // The policy that a copy has got for its key concerns only the bytes of that copy.
+    if (policy != null
+        && tables.table(NamespaceTables.KEEPS_KEY).get(replaced) == null
+        && tables.table(NamespaceTables.POLICIES).get(file.id()) == null) {
       namespace.set(NamespaceTables.POLICIES, file.id(), policy);
     }
     RetentionRow retention = tables.table(NamespaceTables.RETENTION).get(replaced);

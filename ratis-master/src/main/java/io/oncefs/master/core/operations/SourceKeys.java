@@ -15,6 +15,7 @@ import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties.Policy;
+import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import io.oncefs.protocol.tier.Tier;
 import java.util.LinkedHashSet;
@@ -44,6 +45,26 @@ public final class SourceKeys {
     return change instanceof FileChange.Clone
         || change instanceof FileChange.Concat
         || change instanceof MasterRequest.Undelete;
+  }
+
+  /**
+   * Whether the target of a copy may get its source's key. That of a concat must be an empty file
+   * of the same user, without a policy of its own. Otherwise the key, which can be destroyed, would
+   * also encrypt unrelated bytes, or would overrule an administrator.
+   */
+  public boolean mayPassOn(MasterRequest.Change change, @Nullable User user) {
+    if (!(change instanceof FileChange.Concat concat)) {
+      return true;
+    }
+    FileRow target = tree.walk(new FilePath(concat.path())).found();
+    if (target == null
+        || target.sealedLength() > 0
+        || target.tail() != null
+        || rows.rows(NamespaceTables.POLICIES).get(target.id()) != null) {
+      return false;
+    }
+    Permission permission = rows.rows(NamespaceTables.PERMISSIONS).get(target.id());
+    return user == null || user.superuser() || (permission != null && permission.isOwnedBy(user));
   }
 
   /**

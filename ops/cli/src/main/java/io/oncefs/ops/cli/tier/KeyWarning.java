@@ -10,6 +10,7 @@ import io.oncefs.client.UpgradeRequired;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 
 /** Tells the user when a command has ended the encryption of a path. */
@@ -19,8 +20,17 @@ public final class KeyWarning {
 
   /** Notes the key that a path has before the command changes anything. */
   public KeyWarning(OnceFs fs, String path) throws OnceFsException {
+    this(fs, List.of(path));
+  }
+
+  /** Notes the first key that one of these paths has. */
+  public KeyWarning(OnceFs fs, List<String> paths) throws OnceFsException {
+    String found = "";
+    for (int i = 0; i < paths.size() && found.isEmpty(); i++) {
+      found = keyOf(fs, paths.get(i)).orElse("");
+    }
     this.fs = fs;
-    this.key = keyOf(fs, path).orElse("");
+    this.key = found;
   }
 
   /** Warns if the entry, which is now at this path, had a key and has none. */

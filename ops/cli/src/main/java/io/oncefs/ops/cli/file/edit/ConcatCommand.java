@@ -4,11 +4,14 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
+import io.oncefs.ops.cli.tier.KeyWarning;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code concat}: moves the contents of files to the end of another. */
 @Command(
@@ -19,6 +22,7 @@ import picocli.CommandLine.Parameters;
             + " removes the sources.",
     footer = "oncefs concat /all '/parts/part-*'")
 public final class ConcatCommand implements Callable<Integer> {
+  @Spec private CommandSpec command = CommandSpec.create();
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(
@@ -39,7 +43,10 @@ public final class ConcatCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
-      fs.concat(target, Globs.expand(fs, sources));
+      List<String> files = Globs.expand(fs, sources);
+      KeyWarning warning = new KeyWarning(fs, files);
+      fs.concat(target, files);
+      warning.check(target, command.commandLine().getErr());
     }
     return 0;
   }

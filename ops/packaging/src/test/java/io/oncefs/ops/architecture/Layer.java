@@ -114,6 +114,7 @@ enum Layer {
   OPS_BUCKET("*"),
   OPS_ARCHIVE("*"),
   OPS_KEYS("*"),
+  OPS_ENCRYPTION("*"),
   OPS_CONFIG("*"),
   OPS_PKI("*"),
   OPS_S3("*"),

@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Points the AWS SDK at a gateway on loopback, with explicit keys. */
-final class SdkClients {
+public final class SdkClients {
   static {
     System.setProperty("aws.disableEc2Metadata", "true");
   }
@@ -44,7 +44,7 @@ final class SdkClients {
   }
 
   /** Starts a gateway that is closed with its cluster. */
-  static Gateway startGateway(SecureCluster cluster) throws Exception {
+  public static Gateway startGateway(SecureCluster cluster) throws Exception {
     TlsSettings tls = TlsSettings.PLAINTEXT.withDirectory(DeploymentTls.directory(cluster.home));
     return cluster.keep(startGateway(cluster.servers.masters(), tls));
   }
@@ -62,7 +62,8 @@ final class SdkClients {
   }
 
   /** Returns a client that trusts a cluster's CA, and is closed with the cluster. */
-  static S3Client secure(SecureCluster cluster, Gateway gateway, AccessKey key) throws Exception {
+  public static S3Client secure(SecureCluster cluster, Gateway gateway, AccessKey key)
+      throws Exception {
     TrustManagerFactory trust = trust(cluster);
     return cluster.keep(
         at(S3Client.builder(), gateway, key)

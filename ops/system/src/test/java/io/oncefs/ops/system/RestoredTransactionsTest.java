@@ -1,9 +1,9 @@
 package io.oncefs.ops.system;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.FileSettings;

@@ -9,6 +9,7 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Trimmed;
+import io.oncefs.ops.encryption.DecryptionCheck;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.runtime.real.DaemonPool;
 import java.io.IOException;
@@ -216,6 +217,12 @@ public final class MultipartUploads {
       throws IOException {
     FileInfo file = source.file();
     if (!file.path().equals(upload.object().path())) {
+      String refusal = new DecryptionCheck(fs).refusal(file.path(), upload.object().path());
+      if (refusal != null) {
+        throw new S3Error(
+            Code.InvalidRequest,
+            refusal + ", or with CopyObject, which aws uses below its multipart_threshold.");
+      }
       return putPart(upload, number, content);
     }
     long end = start + content.length();

@@ -14,8 +14,6 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Retention;
-import io.oncefs.client.StoragePolicy;
-import io.oncefs.client.StoragePolicyInfo;
 import io.oncefs.client.UpgradeRequired;
 import io.oncefs.client.core.RecordEnds;
 import io.oncefs.common.Slice;
@@ -30,6 +28,7 @@ import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.transfer.Upload;
+import io.oncefs.ops.encryption.DecryptionCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -343,34 +342,10 @@ public final class ClusterTree implements FileTree {
     }
   }
 
-  /** The masters keep the key of a clone, but cannot know where written bytes come from. */
   private void refuseDecryption(Transfer transfer) throws OnceFsException, CommandFailure {
-    StoragePolicy place = policyAt(ClusterPath.parent(transfer.target()));
-    if (!place.key().isEmpty() || place.tier().equals(StoragePolicy.REPLICATED.tier())) {
-      return;
-    }
-    String source = transfer.source().path();
-    if (!policyAt(source).key().isEmpty()
-        || fs.locations(source, 0, Long.MAX_VALUE).stream()
-            .anyMatch(each -> !each.key().isEmpty())) {
-      throw new CommandFailure(
-          ExitCode.EXISTS,
-          source
-              + " is encrypted, and this copy cannot share its chunks, so it would be stored in "
-              + place.tier()
-              + " without encryption; copy it to a directory whose policy has a key");
-    }
-  }
-
-  /** Returns the policy of a path, or of the nearest directory above it that can be read. */
-  private StoragePolicy policyAt(String path) throws OnceFsException {
-    try {
-      return OptionalRequest.attempt(() -> fs.storagePolicy(path))
-          .flatMap(found -> found)
-          .map(StoragePolicyInfo::policy)
-          .orElse(StoragePolicy.REPLICATED);
-    } catch (NotFound | PermissionDenied unknown) {
-      return path.equals("/") ? StoragePolicy.REPLICATED : policyAt(ClusterPath.parent(path));
+    String refusal = new DecryptionCheck(fs).refusal(transfer.source().path(), transfer.target());
+    if (refusal != null) {
+      throw new CommandFailure(ExitCode.EXISTS, refusal);
     }
   }
 

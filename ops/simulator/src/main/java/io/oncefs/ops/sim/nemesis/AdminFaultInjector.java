@@ -18,6 +18,9 @@ import java.util.SplittableRandom;
  * switches balancing, and forgets lost disks.
  */
 final class AdminFaultInjector {
+  /** Frequent changes would otherwise keep the applications from ever finishing. */
+  private static final int PAUSES_MAX = 200;
+
   /**
    * The maximum number of servers out of service. That leaves at worst one fewer than a chunk has
    * replicas.
@@ -30,6 +33,7 @@ final class AdminFaultInjector {
   private static final long IDLE_NANOS_MAX = 3_000_000_000L;
 
   private final SimCluster cluster;
+  private int pauses;
   private final SplittableRandom random;
   private final Set<StoreId> outOfService = new LinkedHashSet<>();
   private final Set<StoreId> assigned = new LinkedHashSet<>();
@@ -43,9 +47,12 @@ final class AdminFaultInjector {
    * Changes one server's admin state, and pauses the applications so that the cluster can react.
    */
   boolean changeAdminState() {
-    cluster.idleUntilNanos =
-        Math.max(
-            cluster.idleUntilNanos, cluster.scheduler.nowNanos() + random.nextLong(IDLE_NANOS_MAX));
+    if (pauses++ < PAUSES_MAX) {
+      cluster.idleUntilNanos =
+          Math.max(
+              cluster.idleUntilNanos,
+              cluster.scheduler.nowNanos() + random.nextLong(IDLE_NANOS_MAX));
+    }
     boolean returnToService =
         outOfService.size() >= OUT_OF_SERVICE_MAX
             || (!outOfService.isEmpty() && random.nextBoolean());

@@ -122,7 +122,8 @@ final class KeyProtection {
         ? null
         : "the path is encrypted with the key "
             + key
-            + ", and this policy would store it in a tier without encryption; use version 0.4.0 or later, and give --key or --no-key";
+            + ", and this policy would store it in a tier without encryption; use version 0.4.0 or"
+            + " later, and give --key or --no-key";
   }
 
   private static String keyRemovedInTier(RowSource rows, FileChange.SetPolicy change) {
@@ -193,7 +194,8 @@ final class KeyProtection {
             return;
           } else if (!(result instanceof Result.Entry)) {
             LOG.warn(
-                "the copy {} may lack its key; check its policy, and run `oncefs feature-level raise`",
+                "the copy {} may lack its key; check its policy, and run `oncefs feature-level"
+                    + " raise`",
                 Printable.of(change.path()));
           }
           done.run();

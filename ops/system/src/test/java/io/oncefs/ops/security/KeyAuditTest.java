@@ -65,7 +65,8 @@ class KeyAuditTest {
     assertEquals("logs", alice.storagePolicy("/home/copy").orElseThrow().policy().key());
     assertEquals(
         List.of(
-            "result=ok user=\"alice\" op=\"EndEncryption\" target=\"key logs of /home/g\" detail=\"\""),
+            "result=ok user=\"alice\" op=\"EndEncryption\" target=\"key logs of /home/g\""
+                + " detail=\"\""),
         CLUSTER.audit.stream()
             .filter(each -> each.contains("EndEncryption"))
             .map(each -> each.replaceFirst(" from=\\S+", ""))

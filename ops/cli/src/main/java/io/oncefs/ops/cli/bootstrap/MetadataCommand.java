@@ -544,8 +544,8 @@ public final class MetadataCommand {
                 : " once the feature level is 9."));
     options.say(
         "permissions, tokens and access keys are as they were at that entry, so repeat every later"
-            + " revocation, chmod and chown; `oncefs token ls` and `oncefs access-key ls` show what is"
-            + " valid now");
+            + " revocation, chmod and chown; `oncefs token ls` and `oncefs access-key ls` show what"
+            + " is valid now");
     options.say("to see what is salvaged:");
     options.say("  oncefs metadata report --config " + ShellQuote.of(location.configuration()));
     if (location.quorum().masters().size() > 1) {

@@ -161,8 +161,8 @@ public final class KeyCommand {
       mixinStandardHelpOptions = true,
       description =
           "Erases all secrets of a key, so that its cold chunks can never be read again. Replicated"
-              + " chunks and the names of files stay. It first names the files that have such chunks,"
-              + " also without --yes.")
+              + " chunks and the names of files stay. It first names the files that have such"
+              + " chunks, also without --yes.")
   int destroy(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,

@@ -256,8 +256,8 @@ final class ManagedKey implements AutoCloseable {
           String.valueOf(failed.getMessage()),
           key.equals(name)
               ? null
-              : "the command checks every key of the cluster; for a key in Vault, set VAULT_TOKEN to a"
-                  + " token that may read it",
+              : "the command checks every key of the cluster; for a key in Vault, set VAULT_TOKEN"
+                  + " to a token that may read it",
           failed);
     }
   }

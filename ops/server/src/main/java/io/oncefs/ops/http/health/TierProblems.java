@@ -78,7 +78,8 @@ final class TierProblems {
                         1,
                         Problem.DEGRADED,
                         warning,
-                        "put a new token into that file on every chunkserver, or encrypted chunks will be unreadable; a periodic token can be renewed without end")));
+                        "put a new token into that file on every chunkserver, or encrypted chunks"
+                            + " will be unreadable; a periodic token can be renewed without end")));
     return problems;
   }
 
@@ -110,9 +111,11 @@ final class TierProblems {
     return switch (cause) {
       case UNKNOWN -> "restore the key file or the key server";
       case REFUSED ->
-          "access is refused, which does not mean that the key is lost: replace the chunkserver's Vault token if it has expired or was revoked, or correct its policy";
+          "access is refused, which does not mean that the key is lost: replace the chunkserver's"
+              + " Vault token if it has expired or was revoked, or correct its policy";
       case LOST ->
-          "the key is missing or was replaced: check the mount and the namespace, or restore Vault or the key file from a backup, because a new key cannot read the chunks";
+          "the key is missing or was replaced: check the mount and the namespace, or restore Vault"
+              + " or the key file from a backup, because a new key cannot read the chunks";
       case OUTAGE ->
           "the key server is out of service: start or unseal Vault, or repair the connection to it";
     };

@@ -199,13 +199,18 @@ class LostTransactionsTest {
   }
 
   @Test
-  void aDecisionThatIsNoLongerKeptIsNotTakenForLost() throws IOException {
+  void aDecisionThatIsNoLongerKeptIsTakenForLostOnlyAfterARestore() throws IOException {
     ageMillis = Duration.ofHours(2).toMillis();
     commit(fs, 1);
     byId.clear();
-    restoreTo(1);
+    nextId += 1L << 24;
     commit(rival, 2);
     commit(fs, 3);
+
+    restoreTo(2);
+    commit(rival, 4);
+    assertRefused(5, 4);
+    commit(fs, fs.transactions().lastSequence(NAME) + 1);
   }
 
   @Test

@@ -131,7 +131,21 @@ class StoredDataIT {
       }
       assertEquals(lines(1, EVENTS + 1), text(fs, "/restored"));
     }
-    installed.inProcess("fsck /").ok();
+    await().atMost(PATIENCE).until(this::hasAllReplicas);
+  }
+
+  /**
+   * A new chunk can miss a chunkserver that has just started, until it is re-replicated. Any other
+   * problem fails at once.
+   */
+  private boolean hasAllReplicas() throws Exception {
+    var checked = installed.inProcess("fsck /");
+    List<String> problems = checked.out().lines().filter(each -> each.startsWith("/")).toList();
+    if (!problems.isEmpty() && problems.stream().allMatch(each -> each.contains("UNDER_GOAL"))) {
+      return false;
+    }
+    checked.ok();
+    return true;
   }
 
   private static void editEvents(OnceFs fs) throws IOException {

@@ -85,14 +85,25 @@ public final class Limits {
   /** Bytes that one transaction appends to all its files. */
   public static final long TRANSACTION_BYTES_MAX = 64L << 30;
 
-  /** Bytes of a transaction that is committed in its targets' tails. A larger one is staged. */
+  /** Bytes that a small transaction sends with its commit. Further parts are pushed or staged. */
   public static final int SMALL_TRANSACTION_BYTES_MAX = 1 << 20;
 
   /**
-   * Bytes that one round of small transactions appends to one file. They fit into an empty chunk of
-   * the smallest size, which may grow to four times its capacity.
+   * Bytes that the leader forwards to one file in a round of small transactions. They fit into an
+   * empty chunk of the smallest size, which may grow to four times its capacity.
    */
   public static final int ROUND_BYTES_PER_FILE_MAX = 256 << 10;
+
+  /**
+   * Bytes that a small transaction pushes to the primaries. Its part for one file is one record.
+   */
+  public static final int PUSHED_BYTES_MAX = RECORD_BYTES_MAX;
+
+  /** Parts of one round. This keeps its log entry small. */
+  public static final int ROUND_PARTS_MAX = 4 * TRANSACTION_PARTS_MAX;
+
+  /** Characters of all paths that are sent with the commits of one round. */
+  public static final int ROUND_PATH_CHARS_MAX = 128 << 10;
 
   /**
    * Bytes of a file whose content is sent with the request that creates it. The leading master

@@ -125,6 +125,8 @@ public record CallContext(
     if (request instanceof MasterRequest.SealChunk seal && seal.clean() != null) {
       // Only a primary can vouch for the position of all replicas.
       return roles.contains(Role.CHUNKSERVER);
+    } else if (request instanceof BeginAndCommit whole) {
+      return maySend(whole.begin());
     }
     return maySend(
         (request instanceof MasterRequest.Witnessed read ? read.query() : request).getClass());

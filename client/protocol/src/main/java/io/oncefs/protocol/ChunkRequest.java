@@ -219,13 +219,73 @@ public sealed interface ChunkRequest {
    *
    * @param decidedLsn as in {@link CommitParts}, whose effect this request includes. It is refused
    *     if the chunk has a later round.
+   * @param bytes the parts that were not pushed
+   * @param pushed the other parts, in order. They must be claimed.
+   * @param graceMillis how much longer than usual the decision may take, because the round is large
    */
   @SentBy(MASTER)
-  record PrepareParts(ChunkId chunk, long decidedLsn, Slice bytes, int crc32c)
+  record PrepareParts(
+      ChunkId chunk,
+      long decidedLsn,
+      Slice bytes,
+      int crc32c,
+      List<Insertion> pushed,
+      int graceMillis)
       implements ChunkRequest {
+    public PrepareParts {
+      pushed = List.copyOf(pushed);
+    }
+
+    public PrepareParts(ChunkId chunk, long decidedLsn, Slice bytes, int crc32c) {
+      this(chunk, decidedLsn, bytes, crc32c, List.of(), 0);
+    }
+
+    /** Puts a user's pushed part before an offset of the request's own bytes. */
+    public record Insertion(int offset, String user, PushedPart part) {}
+
     @Override
     public Lane lane() {
       return Lane.APPEND;
+    }
+  }
+
+  /**
+   * Asks a server to keep a part of a small transaction in memory for a short time. That changes
+   * nothing in the chunk, which need not be open. The reply is {@code Done}.
+   *
+   * @param user the part's owner, if a server forwards a claimed part; null from a client
+   */
+  @SentBy({CLIENT, CHUNKSERVER})
+  record PushPart(PushedPart part, Slice bytes, @Nullable String user) implements ChunkRequest {
+    @Override
+    public ChunkId chunk() {
+      return part.chunk();
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.APPEND;
+    }
+  }
+
+  /**
+   * Asks the server that has a user's pushed part to reserve it for a round. The reply is {@code
+   * Done}, or {@code NOT_HERE} if it has no such part.
+   *
+   * @param primary the server that will need the part. If that is another one, the part moves
+   *     there. Null discards the part.
+   */
+  @SentBy(MASTER)
+  record ClaimPart(String user, PushedPart part, @Nullable Destination primary)
+      implements ChunkRequest {
+    @Override
+    public ChunkId chunk() {
+      return part.chunk();
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.CONTROL;
     }
   }
 

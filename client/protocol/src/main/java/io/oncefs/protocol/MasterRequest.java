@@ -37,6 +37,7 @@ public sealed interface MasterRequest {
           Touch,
           FileChange,
           TransactionChange,
+          BeginAndCommit,
           SecurityChange,
           TierChange,
           MirrorChange {

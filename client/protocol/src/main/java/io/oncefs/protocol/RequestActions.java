@@ -9,6 +9,7 @@ public final class RequestActions {
   private static final Map<String, String> BY_NAME =
       Map.ofEntries(
           Map.entry("AssignDuty", "change the state of a chunkserver"),
+          Map.entry("BeginAndCommit", "commit a transaction"),
           Map.entry("ChangeKey", "manage encryption keys"),
           Map.entry("CommitSmallTransaction", "commit a transaction"),
           Map.entry("Concat", "concatenate or finish files"),

@@ -1,6 +1,7 @@
 package io.oncefs.protocol;
 
 import io.oncefs.common.Id128;
+import io.oncefs.common.Limits;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import java.util.List;
@@ -26,5 +27,11 @@ public final class TransactionBatch {
   /** Whether these are the records of such a batch. */
   public static boolean matches(List<IdempotencyRecord> records) {
     return records.size() == 1 && records.get(0).writer().equals(WRITER);
+  }
+
+  /** Returns the size of the largest such batch in a file with this chunk size. */
+  public static int bytesMax(long chunkBytes) {
+    return (int)
+        Math.min(Limits.RECORD_BYTES_MAX, Math.max(Limits.ROUND_BYTES_PER_FILE_MAX, chunkBytes));
   }
 }

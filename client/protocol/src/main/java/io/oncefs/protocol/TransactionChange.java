@@ -94,8 +94,20 @@ public sealed interface TransactionChange extends MasterRequest.Change {
     }
   }
 
-  /** All bytes that a small transaction appends to one file. */
-  record SmallPart(FileId target, Slice bytes, int crc32c) {}
+  /**
+   * All bytes that a small transaction appends to one file.
+   *
+   * @param pushed where the bytes are instead, if they are not sent with the request
+   */
+  record SmallPart(FileId target, Slice bytes, int crc32c, @Nullable PushedPart pushed) {
+    public SmallPart(FileId target, Slice bytes, int crc32c) {
+      this(target, bytes, crc32c, null);
+    }
+
+    public int length() {
+      return pushed == null ? bytes.length() : pushed.length();
+    }
+  }
 
   /** Discards the staged files. */
   @SentBy(CLIENT)

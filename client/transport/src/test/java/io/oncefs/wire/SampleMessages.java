@@ -98,6 +98,7 @@ public final class SampleMessages {
     all.add(prepare(new Batch(List.of(), Slice.EMPTY)));
     all.add(prepare(new Batch(records(), WINDOW)));
     all.add(new ChunkRequest.CommitNotice(CHUNK, MAX_LONG));
+    all.addAll(SampleTransactionMessages.chunkRequests());
     all.add(new ChunkRequest.PrepareParts(CHUNK, MAX_LONG, Slice.of(new byte[] {1, 2}), -5));
     all.add(new ChunkRequest.CommitParts(CHUNK, MAX_LONG));
     all.add(new ChunkRequest.StoreSealed(FIRST_CHUNK, WINDOW, -5));

@@ -1,9 +1,16 @@
 package io.oncefs.wire;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Id128;
 import io.oncefs.common.Slice;
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.BeginAndCommit;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.PushedPart;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
@@ -24,7 +31,26 @@ final class SampleTransactionMessages {
 
   private static final RequestId ID = SampleValues.REQUEST;
 
+  private static final StoreId STORE = new StoreId(new Id128(1, 2));
+  private static final PushedPart PUSHED = new PushedPart(new ChunkId(5), STORE, -3, 2, -5);
+  private static final Slice BYTES = Slice.of(new byte[] {1, 2});
+
   private SampleTransactionMessages() {}
+
+  static List<ChunkRequest> chunkRequests() {
+    return List.of(
+        new ChunkRequest.PushPart(PUSHED, BYTES, null),
+        new ChunkRequest.PushPart(PUSHED, BYTES, ""),
+        new ChunkRequest.ClaimPart("alice", PUSHED, null),
+        new ChunkRequest.ClaimPart("", PUSHED, new Destination(STORE, "host:1")),
+        new ChunkRequest.PrepareParts(
+            PUSHED.chunk(),
+            1,
+            BYTES,
+            -5,
+            List.of(new ChunkRequest.PrepareParts.Insertion(1, "alice", PUSHED)),
+            9));
+  }
 
   static List<MasterRequest> requests() {
     return List.of(
@@ -41,6 +67,15 @@ final class SampleTransactionMessages {
             List.of(
                 new SmallPart(SampleValues.FILE, Slice.of(new byte[] {1, 2}), -5),
                 new SmallPart(new FileId(9), Slice.EMPTY, 0))),
+        new CommitSmallTransaction(
+            ID, 7, List.of(new SmallPart(SampleValues.FILE, Slice.EMPTY, 0, PUSHED))),
+        new BeginAndCommit(new BeginTransaction(ID, "", 0, 1), null, List.of()),
+        new BeginAndCommit(
+            new BeginTransaction(ID, "job", 1, 1),
+            new BeginAndCommit.Follows(0, 0),
+            List.of(
+                BeginAndCommit.Part.of("/a", null, BYTES),
+                BeginAndCommit.Part.of("/b", SampleValues.FILE, BYTES).pushedAs(PUSHED))),
         new AbortTransaction(ID, 7),
         new MasterRequest.GetTransaction(7),
         new MasterRequest.GetLastCommit("job"),

@@ -29,7 +29,10 @@ public enum FeatureLevel {
    * of replicas, and compressed and encrypted images. The newest level of version 0.3.0.
    */
   V9,
-  /** Copies and restored files keep the key of their source. */
+  /**
+   * Adds transactions in one request, and pushed parts. Copies and restored files keep the key of
+   * their source.
+   */
   V10;
 
   /** The newest level that this build supports. */

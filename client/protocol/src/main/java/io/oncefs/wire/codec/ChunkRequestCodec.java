@@ -82,6 +82,10 @@ public final class ChunkRequestCodec {
       call.setRead(write(read));
     } else if (request instanceof PrepareParts parts) {
       call.setPrepareParts(TransactionCodec.write(parts));
+    } else if (request instanceof ChunkRequest.PushPart push) {
+      call.setPushPart(PartCodec.write(push));
+    } else if (request instanceof ChunkRequest.ClaimPart claim) {
+      call.setClaimPart(PartCodec.write(claim));
     } else if (request instanceof CommitParts parts) {
       call.setCommitParts(TransactionCodec.write(parts));
     } else if (request instanceof StoreSealed store) {
@@ -178,6 +182,8 @@ public final class ChunkRequestCodec {
       case PREPARE -> PrepareCodec.read(call.getPrepare());
       case COMMIT_NOTICE -> read(call.getCommitNotice());
       case READ -> read(call.getRead());
+      case PUSH_PART -> PartCodec.read(call.getPushPart());
+      case CLAIM_PART -> PartCodec.read(call.getClaimPart());
       case PREPARE_PARTS -> TransactionCodec.read(call.getPrepareParts());
       case COMMIT_PARTS -> TransactionCodec.read(call.getCommitParts());
       case STORE_SEALED -> read(call.getStoreSealed());

@@ -204,6 +204,9 @@ public final class MasterRequestCodec {
 
   private static MasterRequest readUnguarded(MasterCall call) {
     MasterRequest request = readRequest(call);
+    if (call.hasCommit() && request instanceof Change begin) {
+      request = PartCodec.read(begin, call.getCommit());
+    }
     if (!call.getWitnessed()) {
       return request;
     }

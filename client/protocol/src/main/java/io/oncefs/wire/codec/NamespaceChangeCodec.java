@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest.Change;
 import io.oncefs.protocol.MasterRequest.CreateFile;
@@ -141,6 +142,8 @@ public final class NamespaceChangeCodec {
       call.setTierChange(TierCodec.write(write(change.request()), tierChange));
     } else if (change instanceof MirrorChange mirror) {
       call.setMirrorChange(MirrorCodec.write(write(change.request()), mirror));
+    } else if (change instanceof BeginAndCommit whole) {
+      write(whole.begin(), call.setCommit(PartCodec.write(whole)));
     } else if (change instanceof TransactionChange step) {
       call.setTransactionChange(TransactionCodec.write(write(change.request()), step));
     } else {

@@ -17,7 +17,6 @@ import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
-import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
@@ -44,6 +43,8 @@ public final class TransactionCodec {
   private static final EnumMapping<State, TransactionStateProto> STATE =
       new EnumMapping<>(
           "transaction state", State.class, TransactionStateProto.class, "TRANSACTION_STATE_");
+
+  private static final int GRACE_MILLIS_MAX = 60_000;
 
   private TransactionCodec() {}
 
@@ -74,15 +75,12 @@ public final class TransactionCodec {
       }
       to.setTransaction(commit.transaction()).setCommit(message);
     } else if (change instanceof CommitSmallTransaction commit) {
+      to.setTransaction(commit.transaction());
       CommitSmallTransactionProto.Builder parts =
-          to.setTransaction(commit.transaction()).getCommitSmallBuilder();
-      for (SmallPart each : commit.parts()) {
-        parts
-            .addPartsBuilder()
-            .setTarget(each.target().value())
-            .setContent(ByteStrings.write(each.bytes()))
-            .setCrc32C(each.crc32c());
-      }
+          commit.parts().stream().anyMatch(each -> each.pushed() != null)
+              ? to.getCommitPushedBuilder()
+              : to.getCommitSmallBuilder();
+      commit.parts().forEach(each -> parts.addParts(PartCodec.write(each)));
     } else {
       to.setTransaction(((AbortTransaction) change).transaction()).setAbort(true);
     }
@@ -118,15 +116,10 @@ public final class TransactionCodec {
               from.getCommit().hasLengths() ? read(from.getCommit().getLengths()) : null);
       case COMMIT_SMALL ->
           new CommitSmallTransaction(
-              request,
-              id,
-              parts(
-                  from.getCommitSmall().getPartsList(),
-                  each ->
-                      new SmallPart(
-                          new FileId(each.getTarget()),
-                          ByteStrings.read(each.getContent()),
-                          each.getCrc32C())));
+              request, id, parts(from.getCommitSmall().getPartsList(), PartCodec::readSmall));
+      case COMMIT_PUSHED ->
+          new CommitSmallTransaction(
+              request, id, parts(from.getCommitPushed().getPartsList(), PartCodec::readSmall));
       case ABORT -> new AbortTransaction(request, id);
       case CHANGE_NOT_SET ->
           throw new IllegalArgumentException("the change is missing or newer than this process");
@@ -139,17 +132,25 @@ public final class TransactionCodec {
         .setDecidedLsn(parts.decidedLsn())
         .setContent(ByteStrings.write(parts.bytes()))
         .setCrc32C(parts.crc32c())
+        .addAllPushed(parts.pushed().stream().map(PartCodec::write).toList())
+        .setGraceMillis(parts.graceMillis())
         .build();
   }
 
   static PrepareParts read(PreparePartsRequest from) {
     FieldChecks.within(
-        1, Limits.ROUND_BYTES_PER_FILE_MAX, "bytes of the parts", from.getContent().size());
+        from.getPushedCount() == 0 ? 1 : 0,
+        Limits.ROUND_BYTES_PER_FILE_MAX,
+        "bytes of the parts",
+        from.getContent().size());
     return new PrepareParts(
         new ChunkId(from.getChunk()),
         FieldChecks.notNegative("prepare_parts.decided_lsn", from.getDecidedLsn()),
         ByteStrings.read(from.getContent()),
-        from.getCrc32C());
+        from.getCrc32C(),
+        PartCodec.readInsertions(from),
+        FieldChecks.within(
+            0, GRACE_MILLIS_MAX, "prepare_parts.grace_millis", from.getGraceMillis()));
   }
 
   static CommitPartsRequest write(CommitParts parts) {

@@ -13,6 +13,7 @@ import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.tier.ErasureCode;
@@ -118,6 +119,8 @@ record EveryRequest(
         Slice.of(new byte[32]),
         new Batch(List.of(record), Slice.EMPTY),
         new MasterRequest.Stat(path),
+        new TransactionChange.BeginTransaction(
+            new RequestId(new Id128(7, 8), NUMBERS.incrementAndGet()), "alice", 1, 65_536),
         new MirrorStep.Promote(false),
         new KeyVersion("logs", 1),
         ImageEncoding.PLAIN,

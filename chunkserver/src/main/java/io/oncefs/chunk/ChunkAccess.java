@@ -181,6 +181,7 @@ final class ChunkAccess implements ChunkService {
     } else if (!token.allows(ChunkToken.WRITE)) {
       return "may not write this file";
     } else if (request instanceof ChunkRequest.ListWriters
+        || request instanceof ChunkRequest.PushPart
         || request instanceof ChunkRequest.ReturnTurn) {
       return null;
     } else if (request instanceof ChunkRequest.FetchWriters fetch) {

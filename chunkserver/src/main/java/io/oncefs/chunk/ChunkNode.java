@@ -107,6 +107,7 @@ public final class ChunkNode implements ChunkService {
   private final ReadShares readShares;
   private final TierTasks tierTasks;
   private final StripeRebuilder rebuilder;
+  private final PushHandler pushes;
   private final Membership membership = new Membership();
   private final Consumer<String> onRejected;
   private volatile boolean registered;
@@ -137,6 +138,7 @@ public final class ChunkNode implements ChunkService {
     this.control = host.newLoop("control");
     this.clock = host.clock();
     this.lease = new Lease(clock);
+    this.pushes = new PushHandler(store.store(), clock, control, calls);
     this.leader = new LeaderClient(control, masters, settings.masters());
     this.chunkIdBound = new ChunkIdBound(leader);
     this.registration = new Registration(control, leader, store, membership);
@@ -219,6 +221,12 @@ public final class ChunkNode implements ChunkService {
       engine.request(request, answer);
     } else if (request instanceof ChunkRequest.StoreFragment fragment) {
       storeFragment(fragment, answer);
+    } else if (request instanceof ChunkRequest.PushPart push) {
+      answer.accept(pushes.push(caller, push));
+    } else if (request instanceof ChunkRequest.ClaimPart claim) {
+      pushes.claim(claim, answer);
+    } else if (request instanceof ChunkRequest.PrepareParts round && !round.pushed().isEmpty()) {
+      pushes.prepare(round, answer, (joined, voted) -> handle(caller, target, joined, voted));
     } else if (request instanceof ChunkRequest.TierTask task) {
       tierTasks.handle(task, answer);
     } else if (request instanceof ChunkRequest.ListTierCredentials) {
@@ -315,6 +323,11 @@ public final class ChunkNode implements ChunkService {
           control.close();
           engine.close(countDown);
         });
+  }
+
+  /** Returns the memory of the pushed parts that wait for their commits. */
+  public long pushedBytes() {
+    return pushes.bytes();
   }
 
   /** Returns the memory budget of the writer tables. */

@@ -374,7 +374,8 @@ public final class Primary {
         new CleanSeal(
             at,
             Math.max(1, (long) (at.length() / seconds)),
-            sequencer == null ? 0 : sequencer.waitingRecordBytes());
+            Math.max(
+                rounds.waitingBytes(), sequencer == null ? 0 : sequencer.waitingRecordBytes()));
     boolean wanted = successorWanted || !held.isEmpty();
     SealChunk seal = new SealChunk(chunk.chunk(), SealReason.CHUNK_FULL, clean, wanted);
     localReplica.fenceThen(new Effect.AskMaster(MasterQuery.SEAL, seal), effects);

@@ -2,6 +2,8 @@ package io.oncefs.chunk.core.primary;
 
 import io.oncefs.chunk.core.context.Refusals;
 import io.oncefs.chunk.core.effect.Effects;
+import io.oncefs.common.Checks;
+import io.oncefs.common.Limits;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -24,6 +26,14 @@ final class TransactionRounds {
   /** The LSN that follows the last committed round, or 0 if there is none. */
   private long decidedLsn;
 
+  /** How much longer than usual the decision of the current round may take. */
+  private long graceNanos;
+
+  /**
+   * The size of the parts that did not fit, if the smallest chunk cannot hold them; otherwise 0.
+   */
+  private int waitingBytes;
+
   TransactionRounds(Pipeline pipeline) {
     this.pipeline = pipeline;
   }
@@ -43,14 +53,17 @@ final class TransactionRounds {
               decidedLsn,
               chunk.chunk() + " has a later round of transactions"));
     }
+    Checks.invariant(parts.pushed().isEmpty(), "the pushed parts of %s were not joined", chunk);
     int length = parts.bytes().length();
     if (parts.bytes().crc32c() != parts.crc32c()) {
       return AdmissionResult.now(Refusals.damaged(0));
     }
     Refused notTail = Refusals.notTail(chunk.chunk());
     if (pipeline.isFull(chunk, length)) {
+      waitingBytes = length > Limits.ROUND_BYTES_PER_FILE_MAX ? length : 0;
       return new AdmissionResult(notTail, AdmissionResult.NOTHING, true);
     }
+    graceNanos = parts.graceMillis() * 1_000_000L;
     IdempotencyRecord record =
         TransactionBatch.record(
             pipeline.lastLsn() + 1,
@@ -90,6 +103,10 @@ final class TransactionRounds {
   /** Whether the decision has been due for longer than this. */
   boolean isOverdue(long now, long timeoutNanos) {
     InflightBatch batch = pipeline.votedUndecided();
-    return batch != null && now - batch.votedNanos(now) > timeoutNanos;
+    return batch != null && now - batch.votedNanos(now) > timeoutNanos + graceNanos;
+  }
+
+  int waitingBytes() {
+    return waitingBytes;
   }
 }

@@ -104,4 +104,14 @@ class TransactionRoundsTest {
     assertEquals(
         Code.INVALID, fixture.ask(append(TransactionBatch.WRITER, 0, record(1, "a"))).refused());
   }
+
+  @Test
+  void waitsLongerForTheDecisionOfALargeRound() {
+    fixture.ask(new PrepareParts(CHUNK, 0, PARTS, PARTS.crc32c(), List.of(), 2_000));
+    fixture.commitAll();
+    fixture.advance(3_500).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(List.of(), fixture.masterRequests);
+    fixture.advance(1_000).timer(ChunkTimer.VOTE_CHECK);
+    assertInstanceOf(MasterRequest.SealChunk.class, fixture.masterRequests.get(0));
+  }
 }

@@ -352,7 +352,8 @@ public final class MasterState {
 
     @Override
     public Result commitRound(Command.CommitRound command) {
-      return transactions.commitRound(command, new Stamp(nowMillis, clusterTimeMillis));
+      Stamp now = new Stamp(nowMillis, clusterTimeMillis);
+      return transactions.commitRound(command, requests, begin -> mirrors.apply(begin, now), now);
     }
 
     @Override

@@ -299,6 +299,11 @@ public final class Leader implements SealContext {
     allocator.open(request, answer);
   }
 
+  /** Has the next tail of a file under a quota opened with room for a record. */
+  public void expectRecord(FileId file, int bytes) {
+    allocator.expectRecord(file, bytes);
+  }
+
   public void seal(
       ChunkRow row,
       SealReason reason,

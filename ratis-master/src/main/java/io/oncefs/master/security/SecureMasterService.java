@@ -9,6 +9,7 @@ import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.tables.TableStore;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.FileChange;
@@ -187,7 +188,12 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
   /** Audits a request, and attaches the grant to its reply. */
   private MasterReply finish(CallContext caller, MasterRequest request, MasterReply reply) {
     MasterReply plain = reply instanceof MasterReply.Claimed it ? it.reply() : reply;
-    record(caller, request, plain);
+    boolean onlyBegun =
+        plain instanceof MasterReply.Transaction step && !BeginAndCommit.hasCommitted(step);
+    record(
+        caller,
+        onlyBegun && request instanceof BeginAndCommit whole ? whole.begin() : request,
+        plain);
     User user = caller.user();
     FileHandle handle =
         user == null
@@ -267,6 +273,12 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
 
   /** A request's text shows no secret and no content, because a slice prints only its length. */
   private static String target(MasterRequest request) {
+    if (request instanceof BeginAndCommit whole) {
+      return target(whole.begin())
+          + whole.parts().stream()
+              .map(each -> " " + (each.path().isEmpty() ? each.file() : each.path()))
+              .collect(Collectors.joining());
+    }
     if (request instanceof IssueToken issue) {
       return "token "
           + BearerToken.idOf(issue.hash())

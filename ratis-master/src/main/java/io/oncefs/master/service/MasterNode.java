@@ -21,6 +21,7 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.salvage.SalvagedFile;
 import io.oncefs.master.core.transactions.TransactionIndex;
+import io.oncefs.master.core.transactions.TransactionScans;
 import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.leader.Leader;
 import io.oncefs.master.leader.salvage.SalvageStatus;
@@ -86,6 +87,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final ReadHandler reads;
   private final RequestShares shares;
   private final Gateways gateways;
+  private final TransactionScans transactionScans = new TransactionScans();
   private final LinearizableReads linearizableReads;
   private volatile NodeStatus sampled;
   private long sampleDueNanos;
@@ -438,7 +440,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private TransactionSummary transactions(RowSource rows) {
     long clusterTimeMillis =
         Math.max(proposer.clusterTimeMillis(), Counters.read(rows, Counter.CLUSTER_TIME_MILLIS));
-    return new TransactionIndex(rows).summary(clusterTimeMillis, clock.wallMillis());
+    return transactionScans.summary(rows, clusterTimeMillis, clock.wallMillis());
   }
 
   /** Returns a page of the undecided transactions that this node has applied. */

@@ -13,6 +13,7 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.seal.SealOutcome;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.MasterReply;
@@ -80,10 +81,11 @@ final class NamespaceChangeHandler {
 
   void handle(MasterRequest.Change request, @Nullable User user, Consumer<MasterReply> answer) {
     MasterRequest.Change change = request;
+    MasterRequest.Change logged = request instanceof BeginAndCommit whole ? whole.begin() : request;
     String problem;
-    if (request instanceof TransactionChange step) {
+    if (logged instanceof TransactionChange step) {
       problem = Transactions.problemWith(step);
-    } else if (request instanceof MirrorChange mirror) {
+    } else if (logged instanceof MirrorChange mirror) {
       problem = MirrorChecks.problemWith(mirror);
     } else if (request instanceof SecurityChange && user == null) {
       problem = "tokens can be managed only over TLS; see oncefs.tls.dir";
@@ -98,6 +100,17 @@ final class NamespaceChangeHandler {
       answer.accept(new Failed(Code.INVALID, problem));
     } else if (request instanceof TransactionChange.CommitSmallTransaction commit) {
       rounds.commit(commit, user, answer);
+    } else if (request instanceof BeginAndCommit) {
+      rounds.commit(
+          request,
+          user,
+          reply -> {
+            if (reply.equals(SmallCommit.MUST_STAGE)) {
+              handle(logged, user, answer);
+            } else {
+              answer.accept(reply);
+            }
+          });
     } else if (change instanceof PutFile put && put.content().length() > 0) {
       Consumer<Command> publish = command -> new PendingChange(command, answer).propose();
       levels.require(put.level(), () -> smallFiles.store(put, user, publish, answer), answer);

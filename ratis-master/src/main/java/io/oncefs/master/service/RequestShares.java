@@ -2,6 +2,7 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.UserLoad;
 import io.oncefs.master.context.Proposer;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -69,7 +70,7 @@ final class RequestShares {
 
   /** Returns null for the requests that are answered at once, or that only administrators send. */
   private @Nullable FairShares queueOf(MasterRequest request) {
-    if (request instanceof CommitSmallTransaction) {
+    if (request instanceof CommitSmallTransaction || request instanceof BeginAndCommit) {
       return transactions;
     } else if (request instanceof PutFile put && put.content().length() > 0) {
       return smallFiles;
@@ -85,8 +86,8 @@ final class RequestShares {
   }
 
   private static long bytesOf(MasterRequest request) {
-    if (request instanceof CommitSmallTransaction commit) {
-      return RoundCoordinator.costOf(commit);
+    if (request instanceof CommitSmallTransaction || request instanceof BeginAndCommit) {
+      return RoundCoordinator.costOf((MasterRequest.Change) request);
     } else if (request instanceof PutFile put && put.content().length() > 0) {
       return SmallFileWriter.costOf(put);
     }

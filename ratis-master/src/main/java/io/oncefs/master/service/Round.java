@@ -15,16 +15,18 @@ import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
-import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.EventLoop;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -35,17 +37,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>It answers the transactions that cannot commit, and opens the missing tails.
+ *   <li>It claims the pushed parts, and answers the transactions that have lost one. Nothing is
+ *       prepared yet, so that needs no seal.
  *   <li>It has each target's primary store that file's parts, and collects the votes.
  *   <li>It logs the commit. If a vote is missing or the commit is refused, it seals the tails
  *       instead, and the clients send their requests again.
  * </ol>
  */
 final class Round {
+  private static final long TIMEOUT_MILLIS = 2_000;
+
+  /** The rate that timeouts allow for pushed bytes. It doubles them for the largest round. */
+  private static final int PUSHED_BYTES_PER_MILLI = 4 << 10;
+
   private final Context context;
   private final List<SmallCommit> members;
   private final Consumer<Map<RoundVote, Destination>> onEnded;
   private final Map<FileId, RoundParticipant> participants = new LinkedHashMap<>();
-  private int outstanding;
 
   /** The parts of the master that a round uses. */
   record Context(
@@ -72,22 +80,32 @@ final class Round {
     }
     answerAndRemove(this::refusal);
     for (SmallCommit commit : members) {
-      for (SmallPart each : commit.written()) {
+      for (RoundPart each : commit.written()) {
         participants.computeIfAbsent(each.target(), file -> new RoundParticipant(context, file));
       }
     }
-    forEachParticipant(RoundParticipant::findTail, this::prepare);
+    assignParts();
+    forEach(participants.values(), RoundParticipant::findTail, this::claim);
+  }
+
+  /** Gives the participants the parts of the remaining members. */
+  private void assignParts() {
+    participants.values().forEach(RoundParticipant::clear);
+    for (SmallCommit commit : members) {
+      commit.written().forEach(part -> participant(part.target()).add(part));
+    }
+    participants.values().removeIf(RoundParticipant::isEmpty);
   }
 
   /** Returns the answer to a transaction that cannot take part, or null if it can. */
   private @Nullable MasterReply refusal(RoundCheck check, SmallCommit commit) {
-    RoundMember member = commit.member(part -> -1);
+    RoundMember member = commit.member();
     if (check.admits(member, context.proposer().clusterTimeMillis())) {
-      return commit.isIntact()
+      return commit.intact()
           ? null
           : new Failed(Code.UNAVAILABLE, "a part was corrupted in transit; send it again");
     }
-    TransactionStatus decided = check.decision(commit.transaction(), commit.user());
+    TransactionStatus decided = check.decision(member.transaction(), member.user());
     if (decided != null) {
       return new MasterReply.Transaction(decided, false);
     }
@@ -95,18 +113,28 @@ final class Round {
     return denied == null ? SmallCommit.MUST_STAGE : ReplyFactory.failed(denied);
   }
 
+  private void claim() {
+    forEach(participants.values(), RoundParticipant::claim, this::prepare);
+  }
+
   private void prepare() {
-    answerAndRemove((check, commit) -> failure(commit));
-    for (SmallCommit commit : members) {
-      commit.written().forEach(part -> participant(part).add(part));
+    int pushedBytes = members.stream().mapToInt(SmallCommit::pushedBytes).sum();
+    answerAndRemove(
+        (check, commit) ->
+            commit.written().stream().anyMatch(RoundPart::isLost)
+                ? SmallCommit.MUST_STAGE
+                : failure(commit));
+    if (pushedBytes > 0) {
+      // Time has passed, and a tail that was opened for large parts may have used up a quota.
+      answerAndRemove(this::refusal);
     }
-    participants.values().removeIf(RoundParticipant::isEmpty);
-    forEachParticipant(RoundParticipant::prepare, this::decide);
+    assignParts();
+    forEach(participants.values(), (each, done) -> each.prepare(pushedBytes, done), this::decide);
   }
 
   private @Nullable MasterReply failure(SmallCommit commit) {
     return commit.written().stream()
-        .map(part -> participant(part).failure())
+        .map(part -> participant(part.target()).failure())
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);
@@ -126,7 +154,9 @@ final class Round {
       Map<RoundVote, Destination> votes = new LinkedHashMap<>();
       participants.values().forEach(each -> votes.put(each.vote(), each.primary()));
       List<RoundMember> placed =
-          members.stream().map(each -> each.member(part -> participant(part).place(part))).toList();
+          members.stream()
+              .map(each -> each.placed(part -> participant(part.target()).place(part.length())))
+              .toList();
       context
           .proposer()
           .propose(
@@ -141,7 +171,7 @@ final class Round {
       onEnded.accept(votes);
       answerAndRemove(
           (check, commit) -> {
-            TransactionStatus status = check.decision(commit.transaction(), null);
+            TransactionStatus status = check.commitOf(commit.member());
             return status == null
                 ? SmallCommit.MUST_STAGE
                 : new MasterReply.Transaction(status, true);
@@ -166,8 +196,8 @@ final class Round {
         .toList();
   }
 
-  private RoundParticipant participant(SmallPart part) {
-    return Objects.requireNonNull(participants.get(part.target()));
+  private RoundParticipant participant(FileId file) {
+    return Objects.requireNonNull(participants.get(file));
   }
 
   /** Answers and removes each member for which the function returns a reply. */
@@ -189,21 +219,33 @@ final class Round {
       if (reply == null) {
         members.add(all.get(i));
       } else {
+        if (reply.equals(SmallCommit.MUST_STAGE)) {
+          all.get(i).written().forEach(part -> part.claim(context, null, () -> {}));
+        }
         all.get(i).answer().accept(reply);
       }
     }
   }
 
-  /** Starts a step on every participant, and continues once all have finished it. */
-  private void forEachParticipant(BiConsumer<RoundParticipant, Runnable> step, Runnable next) {
-    outstanding = participants.size() + 1;
+  static int graceMillis(int pushedBytes) {
+    return pushedBytes / PUSHED_BYTES_PER_MILLI;
+  }
+
+  /** Returns how long a chunkserver may take for a step that moves this many pushed bytes. */
+  static long timeoutNanos(int pushedBytes) {
+    return TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS + graceMillis(pushedBytes));
+  }
+
+  /** Starts a step for every item, and continues once all have finished it. */
+  static <T> void forEach(Collection<T> items, BiConsumer<T, Runnable> step, Runnable next) {
+    AtomicInteger outstanding = new AtomicInteger(items.size() + 1);
     Runnable countDown =
         () -> {
-          if (--outstanding == 0) {
+          if (outstanding.decrementAndGet() == 0) {
             next.run();
           }
         };
-    participants.values().forEach(each -> step.accept(each, countDown));
+    items.forEach(each -> step.accept(each, countDown));
     countDown.run();
   }
 }

@@ -2,11 +2,13 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.model.command.RoundVote;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.security.User;
@@ -32,6 +34,8 @@ final class RoundCoordinator {
   /** What a request counts for, beyond its payload. */
   private static final long REQUEST_BYTES = 4 << 10;
 
+  private static final long PART_BYTES = 256;
+
   private static final long NOTIFY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Round.Context context;
@@ -43,8 +47,8 @@ final class RoundCoordinator {
     this.context = context;
   }
 
-  /** Handles a valid request. */
-  void commit(CommitSmallTransaction request, @Nullable User user, Consumer<MasterReply> answer) {
+  /** Handles a valid {@link CommitSmallTransaction} or {@link BeginAndCommit}. */
+  void commit(MasterRequest.Change request, @Nullable User user, Consumer<MasterReply> answer) {
     long cost = costOf(request);
     if (!context.proposer().isLeader()) {
       answer.accept(context.replies().to(context.proposer().notLeading()));
@@ -52,15 +56,25 @@ final class RoundCoordinator {
       answer.accept(new Failed(Code.UNAVAILABLE, "too many transactions are waiting to commit"));
     } else {
       bytes += cost;
-      queue.add(
-          new SmallCommit(
-              request,
-              user,
-              reply -> {
-                bytes -= cost;
-                answer.accept(reply);
-              }));
-      scheduleStart();
+      Consumer<MasterReply> counted =
+          reply -> {
+            bytes -= cost;
+            answer.accept(reply);
+          };
+      SmallCommit commit =
+          context
+              .views()
+              .read(
+                  rows ->
+                      request instanceof BeginAndCommit whole
+                          ? SmallCommit.of(rows, whole, user, counted)
+                          : SmallCommit.of(rows, (CommitSmallTransaction) request, user, counted));
+      if (commit == null) {
+        counted.accept(SmallCommit.MUST_STAGE);
+      } else {
+        queue.add(commit);
+        scheduleStart();
+      }
     }
   }
 
@@ -112,7 +126,15 @@ final class RoundCoordinator {
         });
   }
 
-  static long costOf(CommitSmallTransaction request) {
-    return REQUEST_BYTES + request.parts().stream().mapToLong(each -> each.bytes().length()).sum();
+  static long costOf(MasterRequest.Change request) {
+    if (request instanceof BeginAndCommit whole) {
+      return REQUEST_BYTES
+          + whole.parts().stream()
+              .mapToLong(each -> PART_BYTES + each.path().length() + each.bytes().length())
+              .sum();
+    }
+    return REQUEST_BYTES
+        + ((CommitSmallTransaction) request)
+            .parts().stream().mapToLong(each -> PART_BYTES + each.bytes().length()).sum();
   }
 }

@@ -2,7 +2,9 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.common.Slices;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.RowSource;
@@ -13,18 +15,17 @@ import io.oncefs.master.seal.SealOutcome;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
-import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ChunkRequest.PrepareParts;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SealReason;
-import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.rpc.CallListener;
-import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,16 +34,19 @@ import org.jspecify.annotations.Nullable;
  * tail and tries the next one, so that the other files of the round need no seal.
  */
 final class RoundParticipant {
-  private static final long PREPARE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private static final int ATTEMPTS_MAX = 3;
 
   private final Round.Context context;
   private final FileId file;
-  private final ByteArrayOutputStream parts = new ByteArrayOutputStream();
+  private final List<RoundPart> parts = new ArrayList<>();
   private @Nullable ChunkDescription tail;
   private @Nullable MasterReply failure;
   private @Nullable RoundVote vote;
   private int attempts;
+
+  /** The pushed bytes of the whole round, for which the timeouts allow. */
+  private int roundPushedBytes;
 
   /** The file offset of the next part that {@link #place} is asked for. */
   private long nextOffset;
@@ -58,6 +62,9 @@ final class RoundParticipant {
     if (tail != null) {
       done.run();
       return;
+    }
+    if (length() > Limits.ROUND_BYTES_PER_FILE_MAX) {
+      context.leader().expectRecord(file, length());
     }
     FileRow row = context.views().read(rows -> new FileTree(rows).row(file));
     context
@@ -92,26 +99,49 @@ final class RoundParticipant {
         : SmallCommit.MUST_STAGE;
   }
 
-  void add(SmallPart part) {
-    parts.write(part.bytes().array(), part.bytes().arrayOffset(), part.bytes().length());
+  void clear() {
+    parts.clear();
+  }
+
+  void add(RoundPart part) {
+    parts.add(part);
   }
 
   boolean isEmpty() {
-    return parts.size() == 0;
+    return parts.isEmpty();
   }
 
-  /** Has the parts stored in the tail, and sets either {@link #vote} or {@link #failure}. */
-  void prepare(Runnable done) {
+  private int length() {
+    return parts.stream().mapToInt(RoundPart::length).sum();
+  }
+
+  /** Brings the pushed parts to the primary of the tail, if one was found. */
+  void claim(Runnable done) {
+    Round.forEach(
+        tail == null ? List.<RoundPart>of() : parts,
+        (each, claimed) -> each.claim(context, primary(), claimed),
+        done);
+  }
+
+  /**
+   * Has the claimed parts stored in the tail, and sets either {@link #vote} or {@link #failure}.
+   */
+  void prepare(int pushedBytes, Runnable done) {
+    roundPushedBytes = pushedBytes;
+    if (parts.stream().anyMatch(RoundPart::isLost)) {
+      failure = new Failed(Code.UNAVAILABLE, "a pushed part was lost with the tail of " + file);
+      done.run();
+      return;
+    }
     ChunkDescription chunk = Objects.requireNonNull(tail);
-    Slice bytes = Slice.of(parts.toByteArray());
     long decidedLsn = context.views().read(rows -> new ChunkIndex(rows).decidedLsn(chunk.chunk()));
     attempts++;
     context
         .calls()
         .call(
             primary(),
-            new ChunkRequest.PrepareParts(chunk.chunk(), decidedLsn, bytes, bytes.crc32c()),
-            PREPARE_TIMEOUT_NANOS,
+            request(chunk.chunk(), decidedLsn),
+            Round.timeoutNanos(roundPushedBytes),
             CallListener.of(
                 reply -> context.loop().execute(() -> onReply(chunk, reply, done)),
                 (cause, detail) ->
@@ -120,10 +150,25 @@ final class RoundParticipant {
                         .execute(() -> retry(chunk, SealReason.PRIMARY_UNREACHABLE, done))));
   }
 
+  private PrepareParts request(ChunkId chunk, long decidedLsn) {
+    List<PrepareParts.Insertion> pushed = new ArrayList<>();
+    int offset = 0;
+    for (RoundPart each : parts) {
+      PrepareParts.Insertion insertion = each.insertionAt(offset);
+      if (insertion != null) {
+        pushed.add(insertion);
+      }
+      offset += each.inline().length();
+    }
+    Slice bytes = Slices.join(parts.stream().map(RoundPart::inline).toList());
+    return new PrepareParts(
+        chunk, decidedLsn, bytes, bytes.crc32c(), pushed, Round.graceMillis(roundPushedBytes));
+  }
+
   private void onReply(ChunkDescription chunk, ChunkReply reply, Runnable done) {
     if (reply instanceof ChunkReply.Vote yes) {
       vote = new RoundVote(chunk.chunk(), yes.prepared().lsn());
-      nextOffset = chunk.start() + yes.prepared().length() - parts.size();
+      nextOffset = chunk.start() + yes.prepared().length() - length();
       done.run();
     } else {
       retry(chunk, SealReason.REQUESTED, done);
@@ -147,7 +192,7 @@ final class RoundParticipant {
             done.run();
           } else {
             tail = next.description();
-            prepare(done);
+            claim(() -> prepare(roundPushedBytes, done));
           }
         });
   }
@@ -172,9 +217,9 @@ final class RoundParticipant {
   /**
    * Returns the file offset of a part. Call it once for each part, in the order of {@link #add}.
    */
-  long place(SmallPart part) {
+  long place(long length) {
     long offset = nextOffset;
-    nextOffset += part.bytes().length();
+    nextOffset += length;
     return offset;
   }
 

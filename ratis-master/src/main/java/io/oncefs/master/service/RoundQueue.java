@@ -2,7 +2,6 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.TransactionChange.SmallPart;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /**
  * Groups the waiting small transactions into rounds. A file is in one round at a time, and a round
@@ -18,12 +18,12 @@ import java.util.Set;
  * indirectly, get separate rounds, so that a slow chunkserver delays as few as possible.
  */
 final class RoundQueue {
-  /** Keeps the log entry of a round small. */
-  private static final int PARTS_PER_ROUND_MAX = 4 * Limits.TRANSACTION_PARTS_MAX;
+  /** A log entry has each member's user and name, and must stay small. */
+  private static final int MEMBERS_MAX = 512;
 
   private final List<SmallCommit> waiting = new ArrayList<>();
   private final Set<FileId> busyFiles = new HashSet<>();
-  private final Set<Long> busyTransactions = new HashSet<>();
+  private final Set<Object> busyIdentities = new HashSet<>();
 
   void add(SmallCommit commit) {
     waiting.add(commit);
@@ -33,21 +33,25 @@ final class RoundQueue {
   List<List<SmallCommit>> takeRounds() {
     Set<Group> groups = new LinkedHashSet<>();
     Map<FileId, Group> byFile = new HashMap<>();
-    // A transaction that waits keeps later ones from its files, so that it does not starve.
-    Set<FileId> reserved = new HashSet<>();
+    // A transaction that waits keeps later ones from its files and its name, so that it does not
+    // starve.
+    Set<Object> reserved = new HashSet<>();
     List<SmallCommit> candidates = List.copyOf(waiting);
     waiting.clear();
     for (SmallCommit commit : candidates) {
-      List<FileId> files = commit.written().stream().map(SmallPart::target).toList();
+      List<FileId> files = commit.written().stream().map(RoundPart::target).toList();
       List<Group> joined =
           files.stream().map(byFile::get).filter(Objects::nonNull).distinct().toList();
       if (files.stream().anyMatch(each -> busyFiles.contains(each) || reserved.contains(each))
           || !fits(commit, joined)
-          || !busyTransactions.add(commit.transaction())) {
+          || commit.identities().stream()
+              .anyMatch(each -> busyIdentities.contains(each) || reserved.contains(each))) {
         waiting.add(commit);
         reserved.addAll(files);
+        reserved.addAll(commit.identities());
         continue;
       }
+      busyIdentities.addAll(commit.identities());
       Group group = joined.isEmpty() ? new Group() : joined.get(0);
       groups.add(group);
       for (Group other : joined.subList(Math.min(1, joined.size()), joined.size())) {
@@ -61,20 +65,37 @@ final class RoundQueue {
   }
 
   private static boolean fits(SmallCommit commit, List<Group> joined) {
-    for (SmallPart part : commit.written()) {
-      int bytes = joined.stream().mapToInt(each -> each.bytes.getOrDefault(part.target(), 0)).sum();
-      if (bytes + part.bytes().length() > Limits.ROUND_BYTES_PER_FILE_MAX) {
+    for (RoundPart part : commit.written()) {
+      FileId file = part.target();
+      if (sum(joined, each -> each.bytes.getOrDefault(file, 0)) + part.length()
+              > part.roundBytesMax()
+          || sum(joined, each -> each.inlineBytes.getOrDefault(file, 0)) + part.inline().length()
+              > Limits.ROUND_BYTES_PER_FILE_MAX) {
         return false;
       }
     }
-    return joined.stream().mapToInt(each -> each.parts).sum() + commit.request().parts().size()
-        <= PARTS_PER_ROUND_MAX;
+    return joined.stream()
+            .noneMatch(
+                each -> commit.member().isExclusive() || each.members.get(0).member().isExclusive())
+        && sum(joined, each -> each.members.size()) < MEMBERS_MAX
+        && sum(joined, each -> each.parts) + commit.member().parts().size()
+            <= Limits.ROUND_PARTS_MAX
+        && sum(joined, each -> each.pathChars) + commit.pathChars() <= Limits.ROUND_PATH_CHARS_MAX
+        && sum(joined, each -> each.pushedBytes) + commit.pushedBytes() <= Limits.PUSHED_BYTES_MAX;
+  }
+
+  private static long sum(List<Group> groups, ToIntFunction<Group> measure) {
+    long sum = 0;
+    for (Group each : groups) {
+      sum += measure.applyAsInt(each);
+    }
+    return sum;
   }
 
   /** Frees the files of a round that has ended. */
   void release(List<SmallCommit> round) {
     for (SmallCommit each : round) {
-      busyTransactions.remove(each.transaction());
+      each.identities().forEach(busyIdentities::remove);
       each.written().forEach(part -> busyFiles.remove(part.target()));
     }
   }
@@ -83,13 +104,19 @@ final class RoundQueue {
   private static final class Group {
     private final List<SmallCommit> members = new ArrayList<>();
     private final Map<FileId, Integer> bytes = new HashMap<>();
+    private final Map<FileId, Integer> inlineBytes = new HashMap<>();
     private int parts;
+    private int pathChars;
+    private int pushedBytes;
 
     void add(SmallCommit commit, Map<FileId, Group> byFile) {
       members.add(commit);
-      parts += commit.request().parts().size();
-      for (SmallPart each : commit.written()) {
-        bytes.merge(each.target(), each.bytes().length(), Integer::sum);
+      parts += commit.member().parts().size();
+      pathChars += commit.pathChars();
+      pushedBytes += commit.pushedBytes();
+      for (RoundPart each : commit.written()) {
+        bytes.merge(each.target(), each.length(), Integer::sum);
+        inlineBytes.merge(each.target(), each.inline().length(), Integer::sum);
         byFile.put(each.target(), this);
       }
     }

@@ -10,6 +10,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.transactions.TransactionIndex;
+import io.oncefs.master.core.transactions.TransactionScans;
 import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
@@ -47,6 +48,7 @@ class TransactionsTest {
   private static final long DAY = 24 * HOUR;
 
   private final Fixture state = new Fixture();
+  private final TransactionScans scans = new TransactionScans();
   private FileId target;
 
   @BeforeEach
@@ -112,8 +114,7 @@ class TransactionsTest {
   }
 
   private TransactionSummary summary() {
-    return state.read(
-        rows -> new TransactionIndex(rows).summary(state.nowMillis(), state.nowMillis()));
+    return state.read(rows -> scans.summary(rows, state.nowMillis(), state.nowMillis()));
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.log.codec.RowCodecs;
@@ -74,6 +75,12 @@ public final class Requests {
   /** Returns the result of a request, or null if it is not known to have been applied. */
   public @Nullable Result find(RequestId request) {
     RequestRow row = byId.get(request);
+    return row == null ? null : row.result();
+  }
+
+  /** Like {@link #find(RequestId)}, for a reader of the tables. */
+  public static @Nullable Result find(RowSource rows, RequestId request) {
+    RequestRow row = rows.rows(BY_ID).get(request);
     return row == null ? null : row.result();
   }
 

@@ -77,4 +77,12 @@ public final class SnapshotProgress {
         ? new Refused(Code.UNAVAILABLE, "the snapshot at " + path + " is still being created")
         : null;
   }
+
+  /** Returns whether the snapshot may still copy a file, or waits for the file's tail. */
+  public boolean awaits(FileRow file) {
+    ChunkId tail = file.tail();
+    return (tail != null && source.rows(ChunkTables.AWAITED).get(tail) != null)
+        || new FileTree(source)
+            .lineage(file).stream().anyMatch(each -> source.rows(PENDING).get(each.id()) != null);
+  }
 }

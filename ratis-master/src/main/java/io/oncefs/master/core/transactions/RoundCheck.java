@@ -1,21 +1,29 @@
 package io.oncefs.master.core.transactions;
 
+import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.requests.Requests;
 import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.command.RoundMember;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.TransactionRow;
+import io.oncefs.protocol.BeginAndCommit;
+import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Usage;
+import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.security.User;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,17 +49,93 @@ public final class RoundCheck {
 
   /** Whether the transaction can be committed at this cluster time. */
   public boolean admits(RoundMember member, long clusterTimeMillis) {
+    RoundMember.Opening opening = member.opening();
+    return areWritable(member.parts())
+        && !isAwaitedBySnapshot(member.parts())
+        && (opening == null
+            ? mayCommit(member, clusterTimeMillis)
+            : mayBeginAndCommit(member, opening));
+  }
+
+  /**
+   * Returns what no other member of its round may have: its id or request id, and its name. Each
+   * member is checked before any is applied, so two with the same sequence would both commit.
+   */
+  public List<Object> identities(RoundMember member) {
+    RoundMember.Opening opening = member.opening();
+    Object id = opening == null ? member.transaction() : opening.begin().request();
     TransactionRow row = index.row(member.transaction());
-    // A snapshot gets each tail when it is sealed, so it could get only some parts of a round.
+    BeginTransaction begin = member.begin();
+    String name = row != null ? row.status().name() : begin != null ? begin.name() : "";
+    return name.isEmpty() ? List.of(id) : List.of(id, name);
+  }
+
+  /** A snapshot gets each tail when it is sealed, so it could get only some parts of a round. */
+  private boolean isAwaitedBySnapshot(List<RoundMember.Range> parts) {
+    SnapshotProgress snapshot = new SnapshotProgress(rows);
+    return snapshot.building() != null
+        && (!Counters.level(rows).includes(FeatureLevel.V10)
+            || parts.stream().anyMatch(each -> snapshot.awaits(tree.existing(each.target()))));
+  }
+
+  private boolean mayCommit(RoundMember member, long clusterTimeMillis) {
+    TransactionRow row = index.row(member.transaction());
     return Counters.level(rows).includes(FeatureLevel.V4)
-        && new SnapshotProgress(rows).building() == null
         && row != null
         && isNext(row, clusterTimeMillis)
-        && areWritable(member.parts())
-        && member.parts().stream()
-            .allMatch(
-                each -> new MirrorIndex(rows).refusalToCommit(each.target(), row.id()) == null)
+        && mirrorsAllow(member)
         && denial(member) == null;
+  }
+
+  private boolean mirrorsAllow(RoundMember member) {
+    MirrorIndex mirrors = new MirrorIndex(rows);
+    return member.parts().stream()
+        .allMatch(each -> mirrors.refusalToCommit(each.target(), member.transaction()) == null);
+  }
+
+  private boolean mayBeginAndCommit(RoundMember member, RoundMember.Opening opening) {
+    boolean isNew = Requests.find(rows, opening.begin().request()) == null;
+    if (!isNew || !Counters.level(rows).includes(FeatureLevel.V10)) {
+      return false;
+    }
+    if (!(opening.begin() instanceof BeginTransaction begin)) {
+      return mayMirror((MirrorChange) opening.begin(), member);
+    }
+    User user = member.user();
+    return (begin.name().isEmpty() || isNewSequence(begin, opening.follows()))
+        && mirrorsAllow(member)
+        && (user == null
+            || new TransactionOwners(rows).mayBeginAndCommit(user, begin.name(), member.parts()));
+  }
+
+  /** Whether it follows the expected commit, and neither repeats nor overtakes a prepared one. */
+  private boolean isNewSequence(BeginTransaction begin, BeginAndCommit.@Nullable Follows follows) {
+    TransactionRow last = index.lastCommit(begin.name());
+    long sequence = last == null ? 0 : last.status().sequence();
+    return begin.sequence() > sequence
+        && (follows == null || isExpected(follows, last == null ? 0 : last.id(), sequence))
+        && index.named(begin.name(), begin.sequence() + 1).stream()
+            .noneMatch(each -> each.state() == State.PREPARED);
+  }
+
+  /** Equal sequences are not enough: after a restore, a rival can commit a lost sequence again. */
+  private static boolean isExpected(BeginAndCommit.Follows follows, long id, long sequence) {
+    return follows.sequence() == sequence
+        && (follows.transaction() == 0 || follows.transaction() == id);
+  }
+
+  /** Whether the mirror's begin is sure to succeed, and all targets are its copies. */
+  private boolean mayMirror(MirrorChange change, RoundMember member) {
+    MirrorIndex mirrors = new MirrorIndex(rows);
+    MirrorIndex.Enclosing mirror = mirrors.at(change.path());
+    return mirror != null
+        && mirror.row().isRunning()
+        && mirror.row().lease().session() == change.session()
+        && Counters.read(rows, Counter.TRANSACTIONS_UNDECIDED) < Limits.TRANSACTIONS_UNDECIDED_MAX
+        && ((MirrorStep.Begin) change.steps().get(0))
+            .names().stream().allMatch(each -> index.lastSequence(each.name()) <= each.sequence())
+        && member.parts().stream()
+            .allMatch(each -> mirrors.contains(mirror.row().id(), tree.existing(each.target())));
   }
 
   /** Whether it is open, has staged nothing, and follows no undecided sequence of its name. */
@@ -68,7 +152,8 @@ public final class RoundCheck {
   private boolean areWritable(List<RoundMember.Range> parts) {
     List<PropertyIndex.Charge> charges = new ArrayList<>();
     for (RoundMember.Range each : parts) {
-      if (TransactionParts.unlessWritable(tree, each.target()) != null) {
+      if (TransactionParts.unlessWritable(tree, each.target()) != null
+          || !(each.path().isEmpty() || each.path().equals(tree.pathOf(each.target())))) {
         return false;
       }
       FileRow target = tree.existing(each.target());
@@ -92,6 +177,17 @@ public final class RoundCheck {
                 user,
                 row.status(),
                 member.parts().stream().map(RoundMember.Range::target).toList());
+  }
+
+  /** Returns the status of a member whose round has just committed; null if it is forgotten. */
+  public @Nullable TransactionStatus commitOf(RoundMember member) {
+    RoundMember.Opening opening = member.opening();
+    if (opening == null) {
+      return decision(member.transaction(), null);
+    }
+    return Requests.find(rows, opening.begin().request()) instanceof Result.Transaction stored
+        ? stored.status()
+        : null;
   }
 
   /** Returns the status of a decided transaction that the user may see; otherwise null. */

@@ -7,11 +7,9 @@ import io.oncefs.master.core.namespace.MirrorTables;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
-import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.transactions.TransactionTables.Numbered;
-import io.oncefs.master.core.transactions.TransactionTables.Timed;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.row.TransactionRow;
@@ -20,11 +18,9 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
-import io.oncefs.protocol.TransactionStatus.State;
 import io.oncefs.protocol.feed.NamedCommit;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +40,7 @@ public final class TransactionIndex {
     return id < 1 ? null : rows.rows(TransactionTables.BY_ID).get(id);
   }
 
-  private TransactionRow existing(long id) {
+  TransactionRow existing(long id) {
     return Objects.requireNonNull(row(id), "an index names an unknown transaction");
   }
 
@@ -136,6 +132,9 @@ public final class TransactionIndex {
 
   /** Returns the undecided transactions of a name whose sequence is below a bound, in order. */
   List<TransactionRow> named(String name, long below) {
+    if (Counters.read(rows, Counter.TRANSACTIONS_UNDECIDED) == 0) {
+      return List.of();
+    }
     // None is at or below the last commit, and starting after it skips the deleted keys.
     Numbered from = new Numbered(name, lastSequence(name));
     return Scans.values(
@@ -144,17 +143,6 @@ public final class TransactionIndex {
         .stream()
         .map(this::existing)
         .toList();
-  }
-
-  /** Returns transactions that are to be aborted or forgotten at this cluster time. */
-  public List<TransactionRow> due(long clusterTimeMillis, int max) {
-    return upTo(TransactionTables.DUE, clusterTimeMillis, max).stream()
-        .map(each -> existing(each.transaction()))
-        .toList();
-  }
-
-  private List<Timed> upTo(TableSpec<Timed, Present> index, long clusterTimeMillis, int max) {
-    return Scans.keys(rows.rows(index).scan(null, new Timed(clusterTimeMillis + 1, 0)), max);
   }
 
   /** Returns a transaction with the current paths of its files. */
@@ -187,31 +175,8 @@ public final class TransactionIndex {
     return undecidedIds(0, Limits.TRANSACTIONS_UNDECIDED_MAX).stream().map(this::existing).toList();
   }
 
-  private List<Long> undecidedIds(long startAfter, int max) {
+  List<Long> undecidedIds(long startAfter, int max) {
     return Scans.keys(rows.rows(TransactionTables.UNDECIDED).scan(startAfter + 1, null), max);
-  }
-
-  /** Counts the transactions at the given cluster time and wall-clock time. */
-  public TransactionSummary summary(long clusterTimeMillis, long wallMillis) {
-    long undecided = Counters.read(rows, Counter.TRANSACTIONS_UNDECIDED);
-    long oldestAgeMillis = 0;
-    List<Timed> stuck = List.of();
-    if (undecided > 0) {
-      long createdMillis = existing(undecidedIds(0, 1).get(0)).status().createdMillis();
-      oldestAgeMillis = Math.max(0, wallMillis - createdMillis);
-      stuck =
-          upTo(TransactionTables.PREPARED, clusterTimeMillis, Limits.TRANSACTIONS_UNDECIDED_MAX);
-    }
-    Map<State, Long> outcomes = new EnumMap<>(State.class);
-    TransactionTables.OUTCOMES.forEach(
-        (state, counter) -> outcomes.put(state, Counters.read(rows, counter)));
-    return new TransactionSummary(
-        undecided,
-        oldestAgeMillis,
-        stuck.size(),
-        stuck.isEmpty() ? 0 : stuck.get(0).transaction(),
-        Counters.read(rows, Counter.STAGED_BYTES),
-        outcomes);
   }
 
   /** Returns the refusal for an id without a row. */
@@ -227,7 +192,8 @@ public final class TransactionIndex {
     Map<FileId, Long> staged = new HashMap<>();
     long stagedBytes = 0;
     List<Long> undecided = new ArrayList<>();
-    List<TransactionRow> all = due(Long.MAX_VALUE - 1, Integer.MAX_VALUE);
+    List<TransactionRow> all =
+        new TransactionScans().due(rows, Long.MAX_VALUE - 1, Integer.MAX_VALUE);
     for (TransactionRow row : all) {
       if (row.state().isDecided()) {
         continue;

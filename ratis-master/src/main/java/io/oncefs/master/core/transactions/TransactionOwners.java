@@ -7,6 +7,7 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.log.codec.SecurityRowCodecs;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.command.RoundMember;
 import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
@@ -108,6 +109,12 @@ public final class TransactionOwners {
     check.require(owns(user, transaction), "does not own transaction " + transaction.id());
     targets.forEach(each -> check.accessAny(each, Permission.WRITE));
     return check.refusal();
+  }
+
+  boolean mayBeginAndCommit(User user, String name, List<RoundMember.Range> parts) {
+    AccessCheck check = new AccessCheck(rows, user);
+    parts.forEach(each -> check.accessAny(each.target(), Permission.WRITE));
+    return mayUse(user, name) && check.refusal() == null;
   }
 
   /** Returns the part of the refusal message that follows the user's name. */

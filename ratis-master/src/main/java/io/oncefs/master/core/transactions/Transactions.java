@@ -1,5 +1,7 @@
 package io.oncefs.master.core.transactions;
+import java.util.concurrent.Semaphore;
 
+import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
@@ -11,6 +13,7 @@ import io.oncefs.master.core.namespace.MirrorTables;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.operations.OperationContext;
+import io.oncefs.master.core.requests.Requests;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
@@ -28,6 +31,7 @@ import io.oncefs.master.model.row.MirrorRow;
 import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
@@ -66,6 +70,7 @@ import org.jspecify.annotations.Nullable;
  * OPEN      its name begins again or commits a later one  FENCED
  * either    commit, and every part votes yes              COMMITTED
  * OPEN      a round commits it, with parts in the tails   COMMITTED
+ * (none)    a round begins and commits it                 COMMITTED
  * either    abort                                         ABORTED
  * either    the deadline passes                           EXPIRED
  * decided   the retention passes                          (none)
@@ -86,6 +91,7 @@ public final class Transactions {
   private final Namespace namespace;
   private final TransactionTables tables;
   private final TransactionIndex index;
+  private final TransactionScans scans = new TransactionScans();
   private final TransactionParts parts;
   private final LostAndFound lostAndFound;
   private final Table<ChunkId, Long> decidedLsns;
@@ -134,15 +140,19 @@ public final class Transactions {
         : null;
   }
 
-  private static @Nullable String problemWith(List<SmallPart> parts) {
+  /** Returns the reason why these cannot be the parts of a small transaction; null if they can. */
+  public static @Nullable String problemWith(List<SmallPart> parts) {
     Set<FileId> targets = new HashSet<>();
+    long pushed = 0;
     long bytes = 0;
     for (SmallPart each : parts) {
+      pushed += each.pushed() == null ? 0 : each.length();
       bytes += each.bytes().length();
       if (!targets.add(each.target())) {
         return each.target() + " is in the transaction already";
       } else if (each.bytes().length() > Limits.ROUND_BYTES_PER_FILE_MAX
-          || bytes > Limits.SMALL_TRANSACTION_BYTES_MAX) {
+          || bytes > Limits.SMALL_TRANSACTION_BYTES_MAX
+          || pushed > Limits.PUSHED_BYTES_MAX) {
         return "these parts are too large for a small transaction; stage them";
       }
     }
@@ -228,6 +238,10 @@ public final class Transactions {
               + " undecided transactions; see `oncefs txn ls`",
           Limits.TRANSACTIONS_UNDECIDED_MAX);
     }
+    return store(newRow(begin, now));
+  }
+
+  private TransactionRow newRow(BeginTransaction begin, Stamp now) {
     TransactionStatus status =
         new TransactionStatus(
             counters.getAndIncrement(Counter.NEXT_FILE),
@@ -237,7 +251,7 @@ public final class Transactions {
             now.wallMillis(),
             now.wallMillis() + begin.timeoutMillis(),
             List.of());
-    return store(new TransactionRow(status, now.clusterTimeMillis() + begin.timeoutMillis(), 0));
+    return new TransactionRow(status, now.clusterTimeMillis() + begin.timeoutMillis(), 0);
   }
 
   /**
@@ -363,8 +377,14 @@ public final class Transactions {
 
   /**
    * Commits all transactions of a round, or none if a tail was sealed or one of them cannot commit.
+   *
+   * @param mirrors applies the begin of a mirror
    */
-  public Result commitRound(Command.CommitRound round, Stamp now) {
+  public Result commitRound(
+      Command.CommitRound round,
+      Requests requests,
+      Function<MirrorChange, Result> mirrors,
+      Stamp now) {
     RowSource rows = namespace.tables()::table;
     RoundCheck check = new RoundCheck(rows);
     for (RoundVote each : round.votes()) {
@@ -375,23 +395,56 @@ public final class Transactions {
         return new Refused(Code.UNAVAILABLE, each.chunk() + " must be sealed after the restore");
       }
     }
+    Set<Object> identities = new HashSet<>();
     for (RoundMember each : round.members()) {
       if (!check.admits(each, now.clusterTimeMillis())) {
         return new Refused(
             Code.UNAVAILABLE, "a transaction in the same round can no longer commit");
+      } else if (!check.identities(each).stream().allMatch(identities::add)
+          || (each.isExclusive() && round.members().size() > 1)) {
+        return new Refused(Code.UNAVAILABLE, "two transactions in the same round conflict");
       }
     }
     round.votes().forEach(each -> decidedLsns.put(each.chunk(), each.lsn()));
     for (RoundMember each : round.members()) {
-      FileId unstaged = new FileId(each.transaction());
+      TransactionRow open = open(each, mirrors, now);
+      FileId unstaged = new FileId(open.id());
       List<Part> placed =
           each.parts().stream()
               .map(part -> new Part(part.target(), "", unstaged, 0, part.offset(), part.length()))
               .toList();
-      storeDecision(
-          Objects.requireNonNull(index.row(each.transaction())), State.COMMITTED, placed, now);
+      TransactionRow committed = storeDecision(open, State.COMMITTED, placed, now);
+      RoundMember.Opening opening = each.opening();
+      if (opening != null) {
+        requests.remember(
+            opening.begin().request(), answer(committed, true), now.clusterTimeMillis());
+      }
     }
     return new Result.Cleared(round.members().size());
+  }
+
+  /** Returns the open transaction of an admitted member, and begins it if it has none yet. */
+  private TransactionRow open(
+      RoundMember member, Function<MirrorChange, Result> mirrors, Stamp now) {
+    RoundMember.Opening opening = member.opening();
+    if (opening == null) {
+      return Objects.requireNonNull(index.row(member.transaction()));
+    }
+    if (opening.begin() instanceof MirrorChange mirror) {
+      Result begun = mirrors.apply(mirror);
+      Checks.invariant(begun instanceof Result.Transaction, "an admitted mirror got %s", begun);
+      return Objects.requireNonNull(index.row(((Result.Transaction) begun).status().id()));
+    }
+    BeginTransaction begin = (BeginTransaction) opening.begin();
+    Result earlier = begin.name().isEmpty() ? null : takeOver(begin.name(), begin.sequence(), now);
+    Checks.invariant(earlier == null, "a round repeats sequence %s of a name", begin.sequence());
+    TransactionRow row = newRow(begin, now);
+    User user = member.user();
+    if (user != null) {
+      new TransactionOwners(namespace.tables()::table)
+          .assign(namespace.tables(), begin, user, row.id(), row.id() + 1);
+    }
+    return row;
   }
 
   /** A tree can become read-only after a transaction has added its parts. */
@@ -619,7 +672,8 @@ public final class Transactions {
   /** Aborts the transactions whose deadline has passed, and forgets old decisions. */
   public Result expire(int rows, Stamp now) {
     int done = 0;
-    for (TransactionRow each : index.due(now.clusterTimeMillis(), rows)) {
+    for (TransactionRow each :
+        scans.due(namespace.tables()::table, now.clusterTimeMillis(), rows)) {
       if (done < rows) {
         done += each.state().isDecided() ? 1 : 1 + each.status().parts().size();
         if (each.state().isDecided()) {

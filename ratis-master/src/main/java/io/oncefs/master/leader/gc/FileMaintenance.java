@@ -12,7 +12,7 @@ import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
-import io.oncefs.master.core.transactions.TransactionIndex;
+import io.oncefs.master.core.transactions.TransactionScans;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.row.FileRow;
@@ -33,6 +33,7 @@ public final class FileMaintenance {
   private static final int NAMES_PER_TICK = 1_000;
 
   private final Proposer proposer;
+  private final TransactionScans transactionScans = new TransactionScans();
   private final TableViews views;
   private final Clock clock;
   private final Consumer<ChunkId> seal;
@@ -133,8 +134,7 @@ public final class FileMaintenance {
   }
 
   private void expireTransactions() {
-    if (views.read(
-        rows -> new TransactionIndex(rows).due(proposer.clusterTimeMillis(), 1).isEmpty())) {
+    if (views.read(rows -> transactionScans.due(rows, proposer.clusterTimeMillis(), 1).isEmpty())) {
       return;
     }
     inFlight++;

@@ -9,12 +9,20 @@ import java.util.List;
  * @param duplicate whether it was committed before this call, which then appended nothing
  * @param parts where its bytes are. For a duplicate these are the original parts. The masters keep
  *     only the last commit of each name, so an older sequence has no parts and the id 0.
+ * @param resumed whether the name and sequence were already prepared when the transaction began.
+ *     The parts are then the prepared ones, and the new appends were ignored.
  */
-public record CommitResult(long id, boolean duplicate, List<TransactionPart> parts) {
+public record CommitResult(
+    long id, boolean duplicate, List<TransactionPart> parts, boolean resumed) {
 
   /** Copies the list. */
   public CommitResult {
     parts = List.copyOf(parts);
+  }
+
+  /** Creates the result of a transaction that was not resumed. */
+  public CommitResult(long id, boolean duplicate, List<TransactionPart> parts) {
+    this(id, duplicate, parts, false);
   }
 
   /**

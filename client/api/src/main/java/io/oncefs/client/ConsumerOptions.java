@@ -22,13 +22,17 @@ public final class ConsumerOptions {
   /** Reads lines of up to 8 MiB from the first record on, and stops at any loss. */
   public static final ConsumerOptions DEFAULT = new ConsumerOptions(new Values());
 
+  private static final int DEFAULT_POLL_BYTES = 192 << 10;
   private static final Logger LOG = LoggerFactory.getLogger(Consumers.class);
 
   /** The values of the options. They change only before they are given to an instance. */
   private static final class Values {
     Framing framing = Framing.LINES;
     int recordBytes = 8 << 20;
-    int pollBytes = 192 << 10;
+
+    /** 0 for the default. */
+    int pollBytes;
+
     int pollRecords = 10_000;
     boolean fromEnd;
     boolean skipLost;
@@ -77,8 +81,9 @@ public final class ConsumerOptions {
   }
 
   /**
-   * Sets how many bytes of input one poll returns, unless its only record is larger. The default of
-   * 192 KiB lets outputs of a similar size fit a small transaction.
+   * Sets how many bytes of input one poll returns, unless its only record is larger. The default is
+   * 192 KiB. From feature level 10 on, a {@link RecordConsumer} raises that default up to 4 MiB, as
+   * long as its commits have at most 4 MiB and 250 files.
    *
    * @throws IllegalArgumentException unless it is from 1 to {@link #BYTES_MAX}
    */
@@ -188,7 +193,7 @@ public final class ConsumerOptions {
     return new ReadSettings(
         values.framing,
         values.recordBytes,
-        values.pollBytes,
+        hasFixedPolls() ? values.pollBytes : DEFAULT_POLL_BYTES,
         values.pollRecords,
         values.fromEnd,
         values.skipLost,
@@ -198,6 +203,10 @@ public final class ConsumerOptions {
 
   Consumer<SkippedBytes> skipListener() {
     return values.onSkip;
+  }
+
+  boolean hasFixedPolls() {
+    return values.pollBytes > 0;
   }
 
   boolean requiresCursor() {

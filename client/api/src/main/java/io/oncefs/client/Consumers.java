@@ -9,6 +9,9 @@ import io.oncefs.client.consume.InputContext;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Printable;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.runtime.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,10 +61,19 @@ public final class Consumers {
                 cursor,
                 cursorSettings,
                 !options.requiresCursor()));
+    if (!options.hasFixedPolls() && takesLargeCommits()) {
+      consumer.growPolls();
+    }
     if (consumer.isNew()) {
       LOG.info("{} had no position, so the consumer starts as a new one", Printable.of(cursor));
     }
     return new RecordConsumer(consumer, calls);
+  }
+
+  private boolean takesLargeCommits() throws OnceFsException {
+    return ExceptionMapper.await(session.ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class))
+            .featureLevel()
+        >= FeatureLevel.V10.number();
   }
 
   RecordInput input(String path, ConsumerOptions options) throws OnceFsException {

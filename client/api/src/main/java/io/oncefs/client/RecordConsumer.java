@@ -81,8 +81,8 @@ public final class RecordConsumer {
 
   /**
    * Adds bytes for a file to the next commit, which creates the file if it is missing. They wait in
-   * memory. A commit is much faster if it has at most 256 KiB for each file, and 1 MiB in all. If
-   * this method throws, it has {@linkplain #rollBack rolled back}.
+   * memory. A commit is much faster if it has at most 8 MiB. If this method throws, it has
+   * {@linkplain #rollBack rolled back}.
    *
    * @throws InvalidArgument if the file would be an input of this consumer, or is its cursor
    * @throws LimitExceeded if the commit would have more than 999 files or {@link #OUTPUT_BYTES_MAX}

@@ -10,6 +10,7 @@ import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.file.FileStatus;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,11 +19,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the parts of one transaction to their staged files. Up to 1 MiB waits in memory, so that a
+ * Writes the parts of one transaction to their staged files. Up to 8 MiB wait in memory, so that a
  * small transaction can send its parts with the commit instead. Not thread-safe.
  */
 final class StagedParts {
 
+  /** What waits in memory once the parts are staged, and the size of their records. */
   static final int BUFFER_BYTES = Limits.SMALL_TRANSACTION_BYTES_MAX;
 
   /** Keeps the largest transaction within the chunks that one commit may link. */
@@ -51,6 +53,9 @@ final class StagedParts {
 
   private int buffered;
   private long total;
+
+  /** Whether it holds a permit to buffer more than {@link #BUFFER_BYTES}. */
+  private boolean hasLargeBuffer;
 
   StagedParts(
       Transactions transactions, long id, NamespaceClient namespace, AppenderFactory appenders) {
@@ -85,24 +90,28 @@ final class StagedParts {
     }
     total += length;
     part.length += length;
+    if (total > Limits.PUSHED_BYTES_MAX) {
+      releaseLargeBuffer();
+    } else if (total > BUFFER_BYTES && total - length <= BUFFER_BYTES) {
+      hasLargeBuffer = transactions.largeBuffers.tryAcquire();
+    }
+    int bufferBytes = hasLargeBuffer ? Limits.PUSHED_BYTES_MAX : BUFFER_BYTES;
     for (int done = 0; done < length; ) {
-      if (buffered == BUFFER_BYTES) {
+      if (buffered >= bufferBytes) {
         send(false);
       }
-      int count = Math.min(length - done, BUFFER_BYTES - buffered);
+      int count = Math.min(length - done, bufferBytes - buffered);
       part.buffer.write(bytes, offset + done, count);
       buffered += count;
       done += count;
     }
   }
 
-  /**
-   * Returns all parts if they are still in memory and small enough for one request; otherwise null.
-   */
+  /** Returns all parts if they are still in memory; otherwise null. */
   @Nullable List<SmallPart> small() {
     List<SmallPart> parts = new ArrayList<>();
     for (Part each : byFile.values()) {
-      if (each.staged != null || each.length > Limits.ROUND_BYTES_PER_FILE_MAX) {
+      if (each.staged != null) {
         return null;
       }
       Slice bytes = Slice.of(each.buffer.toByteArray());
@@ -123,10 +132,14 @@ final class StagedParts {
   private void send(boolean last) throws OnceFsException {
     stageNewParts(last);
     for (Part each : byFile.values()) {
-      if (each.buffer.size() > 0) {
-        Objects.requireNonNull(each.staged)
-            .appendPart(each.buffer.toByteArray(), each.buffer.size());
-        each.buffer = new ByteArrayOutputStream();
+      byte[] bytes = each.buffer.toByteArray();
+      each.buffer = new ByteArrayOutputStream();
+      for (int at = 0; at < bytes.length; at += BUFFER_BYTES) {
+        byte[] record =
+            bytes.length <= BUFFER_BYTES
+                ? bytes
+                : Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + BUFFER_BYTES));
+        Objects.requireNonNull(each.staged).appendPart(record, record.length);
       }
     }
     buffered = 0;
@@ -170,11 +183,19 @@ final class StagedParts {
 
   /** Closes the appenders, and drops what is not sent. */
   void close() {
+    releaseLargeBuffer();
     for (Part each : byFile.values()) {
       each.buffer = new ByteArrayOutputStream();
       if (each.staged != null) {
         each.staged.end();
       }
+    }
+  }
+
+  private void releaseLargeBuffer() {
+    if (hasLargeBuffer) {
+      hasLargeBuffer = false;
+      transactions.largeBuffers.release();
     }
   }
 }

@@ -26,9 +26,10 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>One transaction can append 64 GiB to 1,000 files, in bounded memory. Up to 1 MiB, with 256 KiB
- * for each file, is committed in the files' open chunks. A larger or a prepared transaction adds at
- * least one chunk to each file, and costs much more.
+ * <p>One transaction can append 64 GiB to 1,000 files, in bounded memory. Up to 8 MiB are committed
+ * in the files' open chunks. A larger or a prepared transaction adds at least one chunk to each
+ * file, and costs much more. If all bytes are at hand, {@link Transactions#append(String, long,
+ * java.util.Map)} is faster.
  *
  * <p>If an append fails, it throws the cause and the transaction is aborted. Every method except
  * {@link #abort} and {@link #close} throws {@link TransactionAborted} once it finds the transaction
@@ -134,6 +135,10 @@ public final class Transaction implements AutoCloseable {
     }
   }
 
+  synchronized boolean isCommitted() {
+    return result != null;
+  }
+
   private boolean isAppendable() throws TransactionAborted {
     requireNotAbandoned();
     if (lengths != null || sentSmall) {
@@ -225,7 +230,10 @@ public final class Transaction implements AutoCloseable {
       parts.close();
       result =
           new CommitResult(
-              id, committed.duplicate(), committed.parts().stream().map(this::asNamed).toList());
+              id,
+              committed.duplicate(),
+              committed.parts().stream().map(this::asNamed).toList(),
+              duplicate);
     }
     return result;
   }

@@ -3,12 +3,13 @@ package io.oncefs.client;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.NamedTransactions;
 import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
-import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
@@ -17,7 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,14 @@ public final class Transactions {
    */
   public static final long ALREADY_COMMITTED = -1;
 
+  /** Limits the large buffers of open transactions to an eighth of the heap. Others are staged. */
+  final Semaphore largeBuffers =
+      new Semaphore(
+          (int)
+              Math.min(
+                  Limits.TRANSACTIONS_UNDECIDED_MAX,
+                  Runtime.getRuntime().maxMemory() / 8 / Limits.PUSHED_BYTES_MAX));
+
   private final ClusterSession session;
   private final NamespaceClient namespace;
   private final AppenderFactory appenders;
@@ -56,7 +68,7 @@ public final class Transactions {
    * @param timeout after which it is aborted unless it is prepared or decided; at most 7 days
    */
   public Transaction begin(Duration timeout) throws OnceFsException {
-    return open("", 0, timeout);
+    return open("", 0, timeout, null);
   }
 
   /**
@@ -65,20 +77,75 @@ public final class Transactions {
    * @param timeout after which it is aborted unless it is prepared or decided; at most 7 days
    */
   public Transaction begin(String name, long sequence, Duration timeout) throws OnceFsException {
-    return open(checked(name), sequence, timeout);
+    return open(checked(name), sequence, timeout, null);
   }
 
-  private Transaction open(String name, long sequence, Duration timeout) throws OnceFsException {
+  /**
+   * Appends to several files, all or nothing, like {@link #append(String, long, Map)} but without a
+   * name. The client's own retries append nothing twice, but calling it again does.
+   *
+   * @throws OutcomeUnknown if it may or may not be committed; only the files can tell
+   */
+  public CommitResult append(Map<String, byte[]> parts) throws OnceFsException {
+    return run("", 0, parts);
+  }
+
+  /**
+   * Runs a whole transaction. It has the results and the errors of {@link
+   * OnceFs#transaction(String, long)} with an append for each part and a commit, and aborts the
+   * transaction if one of them fails. It is much faster, because up to 8 MiB for existing files
+   * take one request to the masters.
+   *
+   * @param parts the bytes for each path. The arrays must not change during the call.
+   * @throws OutcomeUnknown if it may or may not be committed; repeat the call to find out
+   */
+  public CommitResult append(String name, long sequence, Map<String, byte[]> parts)
+      throws OnceFsException {
+    return run(checked(name), sequence, parts);
+  }
+
+  private CommitResult run(String name, long sequence, Map<String, byte[]> contents)
+      throws OnceFsException {
+    List<BeginAndCommit.Part> parts = new ArrayList<>();
+    for (Map.Entry<String, byte[]> each : contents.entrySet()) {
+      parts.add(
+          BeginAndCommit.Part.of(TextChecks.path(each.getKey()), null, Slice.of(each.getValue())));
+    }
+    try (Transaction transaction = open(name, sequence, DEFAULT_TIMEOUT, parts)) {
+      for (int i = 0; i < parts.size() && !transaction.isCommitted(); i++) {
+        transaction.append(parts.get(i).path(), parts.get(i).bytes().array());
+      }
+      return transaction.commit();
+    }
+  }
+
+  private Transaction open(
+      String name, long sequence, Duration timeout, @Nullable List<BeginAndCommit.Part> parts)
+      throws OnceFsException {
     long millis = millis(timeout);
+    Function<RequestId, MasterRequest.Change> begin =
+        request -> new BeginTransaction(request, name, sequence, millis);
     try {
       MasterReply.Transaction begun =
-          name.isEmpty()
-              ? step(request -> new BeginTransaction(request, name, sequence, millis))
-              : ExceptionMapper.await(named.begin(name, sequence, millis));
+          !name.isEmpty()
+              ? ExceptionMapper.await(named.begin(name, sequence, millis, parts))
+              : parts == null
+                  ? step(begin)
+                  : ExceptionMapper.await(
+                      session.smallTransactions().beginAndCommit(begin, null, parts));
       return new Transaction(
           this, new StagedParts(this, begun.status().id(), namespace, appenders), begun);
     } catch (DeadlineExceeded inDoubt) {
       throw nothingAppended(inDoubt);
+    } catch (OutcomeUnknown inDoubt) {
+      throw new OutcomeUnknown(
+          "the transaction may or may not be committed; "
+              + (name.isEmpty()
+                  ? "look for its bytes before you repeat it: "
+                  : "run the same sequence again to find out: ")
+              + inDoubt.getMessage(),
+          "",
+          0);
     } catch (PreconditionFailed passed) {
       throw new OutOfSequence(String.valueOf(passed.getMessage()), passed.length());
     }
@@ -167,8 +234,12 @@ public final class Transactions {
 
   MasterReply.Transaction step(Function<RequestId, MasterRequest.Change> step)
       throws OnceFsException {
-    MasterReply.Transaction reply =
-        ExceptionMapper.await(session.change(step, MasterReply.Transaction.class));
+    return await(session.change(step, MasterReply.Transaction.class));
+  }
+
+  private MasterReply.Transaction await(CompletableFuture<MasterReply.Transaction> step)
+      throws OnceFsException {
+    MasterReply.Transaction reply = ExceptionMapper.await(step);
     named.onReported(reply.status());
     return reply;
   }
@@ -187,14 +258,17 @@ public final class Transactions {
   }
 
   MasterReply.Transaction commit(long id, @Nullable List<Long> lengths) throws OnceFsException {
-    return sendCommit(id, request -> new CommitTransaction(request, id, lengths));
+    return awaitCommit(
+        id,
+        session.change(
+            request -> new CommitTransaction(request, id, lengths), MasterReply.Transaction.class));
   }
 
   /** Commits parts that were not staged. Returns null if the masters refuse that. */
   MasterReply.@Nullable Transaction commitSmall(long id, List<SmallPart> parts)
       throws OnceFsException {
     try {
-      return sendCommit(id, request -> new CommitSmallTransaction(request, id, parts));
+      return awaitCommit(id, session.smallTransactions().commit(id, parts));
     } catch (PreconditionFailed | UpgradeRequired | PermissionDenied | NotFound refused) {
       // Staging meets the same refusal, and then finds out whether an earlier attempt has
       // committed.
@@ -202,10 +276,10 @@ public final class Transactions {
     }
   }
 
-  private MasterReply.Transaction sendCommit(
-      long id, Function<RequestId, MasterRequest.Change> commit) throws OnceFsException {
+  private MasterReply.Transaction awaitCommit(
+      long id, CompletableFuture<MasterReply.Transaction> commit) throws OnceFsException {
     try {
-      return unlessAborted(step(commit));
+      return unlessAborted(await(commit));
     } catch (DeadlineExceeded inDoubt) {
       throw outcomeUnknown(id, inDoubt);
     }

@@ -9,6 +9,7 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
@@ -50,10 +51,11 @@ final class AtomicAppend {
    * Commits the parts under a name and a sequence. After {@code OUTCOME_UNKNOWN} they may have been
    * appended, and after any other failure they were not.
    *
-   * <p>The condition is checked after the begin. Any later begin under the name fences this
-   * transaction, and a restore aborts it. So the name's last commit cannot change between the check
-   * and this commit, although the masters know nothing of the condition.
+   * <p>Usually the masters check the last commit and commit at once. If they only begin, the
+   * condition is checked here. Any later begin under the name fences this transaction, and a
+   * restore aborts it. So the name's last commit cannot change between that check and this commit.
    *
+   * @param byPath the parts for the first request
    * @param parts is called only if the condition holds, because it may create files
    * @return the committed transaction, or nothing if the sequence was committed before, the
    *     condition does not hold, or another transaction has taken over the name
@@ -61,17 +63,36 @@ final class AtomicAppend {
   CompletableFuture<Optional<TransactionStatus>> commit(
       String name,
       long sequence,
+      LastCommit follows,
+      List<BeginAndCommit.Part> byPath,
       Supplier<CompletableFuture<Boolean>> condition,
       Supplier<CompletableFuture<List<Part>>> parts) {
     return Steps.unless(
             Set.of(Failure.Kind.PRECONDITION_FAILED),
-            step(id -> new TransactionChange.BeginTransaction(id, name, sequence, TIMEOUT_MILLIS)))
-        .exceptionallyCompose(AtomicAppend::nothingAppended)
+            session
+                .smallTransactions()
+                .beginAndCommit(
+                    id ->
+                        new TransactionChange.BeginTransaction(id, name, sequence, TIMEOUT_MILLIS),
+                    new BeginAndCommit.Follows(follows.transaction(), follows.sequence()),
+                    byPath))
+        .exceptionallyCompose(
+            thrown -> {
+              Failure failure = OperationFailed.failureOf(thrown);
+              return failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
+                  ? outcomeUnknown(failure)
+                  : OperationFailed.future(failure);
+            })
         .thenCompose(
-            begun ->
-                begun.isPresent() && begun.get().changed()
-                    ? commitIf(begun.get().status().id(), condition.get(), parts)
-                    : completedFuture(Optional.empty()));
+            begun -> {
+              Optional<TransactionStatus> own =
+                  begun
+                      .filter(MasterReply.Transaction::changed)
+                      .map(MasterReply.Transaction::status);
+              return own.isPresent() && own.get().state() == State.OPEN
+                  ? commitIf(own.get().id(), condition.get(), parts)
+                  : completedFuture(own);
+            });
   }
 
   private CompletableFuture<Optional<TransactionStatus>> commitIf(
@@ -91,17 +112,12 @@ final class AtomicAppend {
   }
 
   private CompletableFuture<MasterReply.Transaction> decide(long transaction, List<Part> parts) {
-    if (parts.stream().anyMatch(each -> each.bytes().length() > Limits.ROUND_BYTES_PER_FILE_MAX)
-        || parts.stream().mapToLong(each -> each.bytes().length()).sum()
-            > Limits.SMALL_TRANSACTION_BYTES_MAX) {
-      return stageAndCommit(transaction, parts);
-    }
     List<SmallPart> small =
         parts.stream()
             .map(each -> new SmallPart(each.target(), each.bytes(), each.bytes().crc32c()))
             .toList();
     return Steps.recover(
-        step(id -> new TransactionChange.CommitSmallTransaction(id, transaction, small)),
+        session.smallTransactions().commit(transaction, small),
         NOT_SMALL,
         () -> stageAndCommit(transaction, parts));
   }
@@ -150,18 +166,20 @@ final class AtomicAppend {
   private CompletableFuture<MasterReply.Transaction> abort(long transaction, Throwable cause) {
     Failure failure = OperationFailed.failureOf(cause);
     return step(id -> new TransactionChange.AbortTransaction(id, transaction))
-        .exceptionallyCompose(
-            thrown ->
-                Steps.fail(
-                    Failure.Kind.OUTCOME_UNKNOWN,
-                    "the commit may or may not have happened; the next poll continues at the right"
-                        + " position in either case: "
-                        + failure.message()))
+        .exceptionallyCompose(thrown -> outcomeUnknown(failure))
         .thenCompose(
             reply ->
                 reply.status().state() != State.ABORTED
                     ? completedFuture(reply)
                     : nothingAppended(cause));
+  }
+
+  private static <T> CompletableFuture<T> outcomeUnknown(Failure cause) {
+    return Steps.fail(
+        Failure.Kind.OUTCOME_UNKNOWN,
+        "the commit may or may not have happened; the next poll continues at the right position in"
+            + " either case: "
+            + cause.message());
   }
 
   private static <T> CompletableFuture<T> nothingAppended(Throwable thrown) {

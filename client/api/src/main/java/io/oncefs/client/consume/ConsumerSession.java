@@ -19,6 +19,7 @@ public final class ConsumerSession {
   private final String cursor;
   private final CursorFile file;
   private final ConsumerCore core;
+  private final PollSize pollSize;
 
   /** Drives the set of the last poll. */
   private @Nullable InputReader reader;
@@ -31,6 +32,7 @@ public final class ConsumerSession {
     this.context = context;
     this.input = rules.input();
     this.cursor = cursor;
+    this.pollSize = new PollSize(context.settings().pollBytesMax());
     this.file = new CursorFile(context, settings);
     this.core = new ConsumerCore(rules, cursor, context.user(), settings.changeBytesMin());
   }
@@ -52,6 +54,11 @@ public final class ConsumerSession {
             Failure.Kind.INVALID_ARGUMENT,
             "the cursor " + cursor + " would be read as a part of the input " + input)
         : consumer.drive(consumer.core.open(mayStart)).thenApply(opened -> consumer);
+  }
+
+  /** Lets polls exceed their configured size, as long as their commits stay small transactions. */
+  public void growPolls() {
+    pollSize.allowGrowth();
   }
 
   /** Returns whether the consumer had no position when this process opened it. */
@@ -82,11 +89,13 @@ public final class ConsumerSession {
    *     The next poll then continues at the committed positions, as it does after a failure.
    */
   public CompletableFuture<Boolean> commit(Map<String, Slice> outputs) {
+    pollSize.onCommit(outputs.values().stream().mapToLong(Slice::length).sum(), outputs.size());
     return drive(core.commit(outputs, now())).thenApply(ConsumerEffect.Return::committed);
   }
 
   /** Forgets the records that were returned since the last commit, so that they come again. */
   public void rollBack() {
+    pollSize.reset();
     core.rollBack();
   }
 
@@ -111,7 +120,10 @@ public final class ConsumerSession {
             each ->
                 perform(each)
                     .exceptionally(
-                        thrown -> core.onFailure(OperationFailed.failureOf(thrown), now())))
+                        thrown -> {
+                          pollSize.reset();
+                          return core.onFailure(OperationFailed.failureOf(thrown), now());
+                        }))
         .thenCompose(
             last ->
                 last instanceof ConsumerEffect.Fail fail
@@ -140,7 +152,13 @@ public final class ConsumerSession {
       return file.rewrite(over.old(), input.path(), old.notes(), old.positions())
           .thenApply(won -> core.onPrepared());
     } else if (effect instanceof ConsumerEffect.Poll poll) {
-      return pollInput(poll).thenApply(records -> core.onPolled(records, now()));
+      return pollInput(poll)
+          .thenApply(
+              records -> {
+                pollSize.onPolled(
+                    records.stream().mapToLong(each -> each.value().length() + 1L).sum());
+                return core.onPolled(records, now());
+              });
     } else if (effect instanceof ConsumerEffect.Verify verify) {
       return file.isCurrent(verify.file(), verify.name(), verify.commit())
           .thenApply(isLast -> core.onVerified(isLast, now()));
@@ -180,7 +198,9 @@ public final class ConsumerSession {
             : new InputReader(context, poll.inputs());
     reader = current;
     return poll.stopFirst()
-        ? current.stopAtEnd().thenCompose(stopped -> current.poll(poll.waitNanos()))
-        : current.poll(poll.waitNanos());
+        ? current
+            .stopAtEnd()
+            .thenCompose(stopped -> current.poll(poll.waitNanos(), pollSize.bytes()))
+        : current.poll(poll.waitNanos(), pollSize.bytes());
   }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -12,6 +13,7 @@ import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.security.Permission;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -101,15 +103,21 @@ final class CursorFile {
                   + "; read the parts of the input separately",
               Cursor.CHECKPOINT_BYTES_MAX));
     }
-    // The outputs are looked up while the transaction begins.
-    CompletableFuture<List<Optional<FileStatus>>> existing =
-        Steps.map(List.copyOf(commit.outputs().keySet()), context::find);
+    List<BeginAndCommit.Part> byPath = new ArrayList<>();
+    byPath.add(BeginAndCommit.Part.of(commit.file().path(), commit.file().file(), commit.text()));
+    commit
+        .outputs()
+        .forEach((path, bytes) -> byPath.add(BeginAndCommit.Part.of(path, null, bytes)));
     return new AtomicAppend(context.session(), settings.writer())
         .commit(
             commit.name(),
             commit.sequence(),
+            commit.follows(),
+            byPath,
             () -> isCurrent(commit.file(), commit.name(), commit.follows()),
-            () -> existing.thenCompose(found -> parts(commit, found)))
+            () ->
+                Steps.map(List.copyOf(commit.outputs().keySet()), context::find)
+                    .thenCompose(found -> parts(commit, found)))
         .thenApply(committed -> committed.map(each -> LastCommit.of(each, commit.file().file())))
         .thenCompose(
             last ->
@@ -146,15 +154,21 @@ final class CursorFile {
    * makes up for it. A trim takes a path, so the current one is looked up first.
    */
   private CompletableFuture<Optional<LastCommit>> trim(CursorCommit checkpoint, LastCommit last) {
-    long offset = last.cursorLength() - checkpoint.text().length() - settings.historyBytes();
-    return offset <= 0
+    long start = last.cursorLength() - checkpoint.text().length();
+    return start <= 0
         ? completedFuture(Optional.of(last))
         : context
             .session()
             .ask(new MasterRequest.StatFile(checkpoint.file().file()), MasterReply.Status.class)
+            .thenApply(MasterReply.Status::status)
             .thenCompose(
-                current ->
-                    context.change(id -> new FileChange.Trim(id, current.status().path(), offset)))
+                file -> {
+                  long offset =
+                      start - settings.historyToKeep(start - file.firstOffset(), file.chunks());
+                  return offset <= file.firstOffset()
+                      ? completedFuture(file)
+                      : context.change(id -> new FileChange.Trim(id, file.path(), offset));
+                })
             .handle((trimmed, thrown) -> Optional.of(last));
   }
 

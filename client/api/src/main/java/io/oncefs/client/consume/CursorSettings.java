@@ -12,8 +12,17 @@ import io.oncefs.client.core.WriterSettings;
  * @param writer for the commits that have to be staged
  */
 public record CursorSettings(int changeBytesMin, long historyBytes, WriterSettings writer) {
+  /** Each staged commit adds a chunk, so the history is limited to about this many too. */
+  static final int HISTORY_CHUNKS = 8_192;
+
   /** Keeps the history of about 150,000 commits that each move one position. */
   public static CursorSettings defaults(WriterSettings writer) {
     return new CursorSettings(128 << 10, 16 << 20, writer);
+  }
+
+  /** Returns how many bytes to keep of a history that has this many bytes and chunks. */
+  long historyToKeep(long bytes, long chunks) {
+    return Math.min(
+        historyBytes, Math.max(0, bytes) * HISTORY_CHUNKS / Math.max(HISTORY_CHUNKS, chunks));
   }
 }

@@ -91,8 +91,11 @@ public final class InputReader {
 
   /** Returns the next records, and waits for one if there is none; see {@link InputPoll}. */
   public CompletableFuture<List<Delivery>> poll(long timeoutNanos) {
-    ReadSettings settings = context.settings();
-    PollResult result = new PollResult(settings.pollBytesMax(), settings.pollRecordsMax(), true);
+    return poll(timeoutNanos, context.settings().pollBytesMax());
+  }
+
+  CompletableFuture<List<Delivery>> poll(long timeoutNanos, int bytesMax) {
+    PollResult result = new PollResult(bytesMax, context.settings().pollRecordsMax(), true);
     InputPoll poll = new InputPoll(inputs, result, timeoutNanos, now());
     return drive(() -> poll.next(now())).thenApply(done -> result.deliveries());
   }

@@ -5,11 +5,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.SmallTransactions;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.common.Slices;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
@@ -20,6 +23,7 @@ import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +46,9 @@ final class CommitReplay {
   private final MirrorStep.Progress progress;
   private final List<Part> parts = new ArrayList<>();
   private final Set<FileId> skipped = new HashSet<>();
+
+  /** The bytes of the parts, if they are few enough to be read before the commit. */
+  private final Map<Part, Slice> contents = new LinkedHashMap<>();
 
   private record Part(FileCopy copy, long start, long end) {
     long bytes() {
@@ -116,39 +123,46 @@ final class CommitReplay {
   }
 
   private CompletableFuture<Void> commit() {
-    boolean small =
-        parts.stream().allMatch(each -> each.bytes() <= Limits.ROUND_BYTES_PER_FILE_MAX)
-            && parts.stream().mapToLong(Part::bytes).sum() <= Limits.SMALL_TRANSACTION_BYTES_MAX;
-    return link.step(new MirrorStep.Begin(group.names(), progress), MasterReply.Transaction.class)
+    MirrorStep.Begin begin = new MirrorStep.Begin(group.names(), progress);
+    CompletableFuture<TransactionStatus> decided =
+        parts.stream().mapToLong(Part::bytes).sum() <= SmallTransactions.BYTES_MAX
+            ? link.inParallel(parts, this::read).thenCompose(read -> beginAndCommit(begin))
+            : link.step(begin, MasterReply.Transaction.class)
+                .thenCompose(begun -> commitStaged(begun.status().id()));
+    return decided.thenCompose(
+        status -> {
+          if (status.state() != TransactionStatus.State.COMMITTED) {
+            return Link.retry("target: transaction " + status.id() + " of the mirror was aborted");
+          }
+          parts.forEach(each -> each.copy().committedTo(each.end()));
+          return Link.done();
+        });
+  }
+
+  private CompletableFuture<Void> read(Part part) {
+    List<Slice> pieces = new ArrayList<>();
+    return forEachPiece(part, piece -> completedFuture(pieces.add(piece)))
+        .thenRun(() -> contents.put(part, Slices.join(pieces)));
+  }
+
+  private CompletableFuture<TransactionStatus> beginAndCommit(MirrorStep.Begin begin) {
+    List<BeginAndCommit.Part> all = new ArrayList<>();
+    contents.forEach(
+        (part, bytes) -> all.add(BeginAndCommit.Part.of("", part.copy().target, bytes)));
+    return link.beginAndCommit(begin, all)
         .thenCompose(
-            begun -> small ? commitSmall(begun.status().id()) : commitStaged(begun.status().id()))
-        .thenCompose(
-            status -> {
-              if (status.state() != TransactionStatus.State.COMMITTED) {
-                return Link.retry(
-                    "target: transaction " + status.id() + " of the mirror was aborted");
-              }
-              parts.forEach(each -> each.copy().committedTo(each.end()));
-              return Link.done();
-            });
+            begun ->
+                BeginAndCommit.hasCommitted(begun)
+                    ? completedFuture(begun.status())
+                    : commitSmall(begun.status().id()));
   }
 
   private CompletableFuture<TransactionStatus> commitSmall(long transaction) {
-    List<SmallPart> contents = new ArrayList<>();
-    return link.inParallel(
-            parts,
-            part -> {
-              List<Slice> pieces = new ArrayList<>();
-              return forEachPiece(part, piece -> completedFuture(pieces.add(piece)))
-                  .thenRun(
-                      () -> {
-                        Slice bytes = ReplayBuilder.join(pieces);
-                        contents.add(new SmallPart(part.copy().target, bytes, bytes.crc32c()));
-                      });
-            })
-        .thenCompose(
-            read ->
-                step(id -> new TransactionChange.CommitSmallTransaction(id, transaction, contents)))
+    List<SmallPart> all = new ArrayList<>();
+    contents.forEach(
+        (part, bytes) -> all.add(new SmallPart(part.copy().target, bytes, bytes.crc32c())));
+    return link.atTarget(cluster -> cluster.smallTransactions().commit(transaction, all))
+        .thenApply(MasterReply.Transaction::status)
         .exceptionallyCompose(
             thrown ->
                 OperationFailed.failureOf(thrown).kind() == Failure.Kind.PRECONDITION_FAILED
@@ -200,11 +214,19 @@ final class CommitReplay {
   }
 
   /** Yields the offset of the next piece, if there is one. */
-  private static CompletableFuture<Optional<Long>> readPiece(
+  private CompletableFuture<Optional<Long>> readPiece(
       Part part, long offset, Function<Slice, CompletableFuture<?>> consumer) {
-    return part.copy()
-        .read(offset, Math.min(part.end(), offset + part.copy().chunkBytes))
-        .thenCompose(piece -> consumer.apply(piece).thenApply(consumed -> offset + piece.length()))
+    long end = Math.min(part.end(), offset + part.copy().chunkBytes);
+    Slice known = contents.get(part);
+    CompletableFuture<Slice> read =
+        known == null
+            ? part.copy().read(offset, end)
+            : completedFuture(
+                known.slice(
+                    (int) (offset - part.start()),
+                    (int) Math.min(end - offset, Limits.BATCH_BYTES_MAX)));
+    return read.thenCompose(
+            piece -> consumer.apply(piece).thenApply(consumed -> offset + piece.length()))
         .thenApply(next -> next < part.end() ? Optional.of(next) : Optional.empty());
   }
 

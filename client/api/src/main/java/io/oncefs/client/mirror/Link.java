@@ -6,6 +6,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.AttemptTimeout;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
@@ -150,6 +151,18 @@ final class Link {
 
   <R extends MasterReply> CompletableFuture<R> step(MirrorStep step, Class<R> expected) {
     return change(List.of(step), expected);
+  }
+
+  CompletableFuture<MasterReply.Transaction> beginAndCommit(
+      MirrorStep.Begin begin, List<BeginAndCommit.Part> parts) {
+    return atTarget(
+        cluster ->
+            cluster
+                .smallTransactions()
+                .beginAndCommit(
+                    id -> new MirrorChange(id, settings.target(), session, List.of(begin)),
+                    null,
+                    parts));
   }
 
   /** Sends steps that need no session, and that apply only to the mirror with an id. */

@@ -4,6 +4,7 @@ import static io.oncefs.common.Checks.invariant;
 
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.common.Slices;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.Batch;
@@ -126,7 +127,7 @@ final class ReplayBuilder {
         (writer, sequence) -> addToBatch(empty(RecordKind.APPEND, writer, sequence), Slice.EMPTY));
     passed.clear();
     if (unnamedBytes > 0) {
-      Slice merged = join(unnamed);
+      Slice merged = Slices.join(unnamed);
       addToBatch(placeholder(Replay.UNNAMED, 1, end - unnamedBytes, merged), merged);
       unnamed.clear();
       unnamedBytes = 0;
@@ -165,23 +166,10 @@ final class ReplayBuilder {
 
   private void endBatch() {
     if (!records.isEmpty()) {
-      batches.add(new Batch(records, join(payloads)));
+      batches.add(new Batch(records, Slices.join(payloads)));
       records.clear();
       payloads.clear();
       payloadBytes = 0;
     }
-  }
-
-  static Slice join(List<Slice> slices) {
-    if (slices.size() == 1) {
-      return slices.get(0);
-    }
-    byte[] all = new byte[slices.stream().mapToInt(Slice::length).sum()];
-    int at = 0;
-    for (Slice each : slices) {
-      each.copyTo(all, at);
-      at += each.length();
-    }
-    return Slice.of(all);
   }
 }

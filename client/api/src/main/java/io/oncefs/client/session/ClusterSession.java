@@ -24,6 +24,7 @@ import io.oncefs.client.session.read.TailSession;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.client.session.write.FileTail;
 import io.oncefs.client.session.write.FinishedFileWriters;
+import io.oncefs.client.session.write.PartPusher;
 import io.oncefs.client.session.write.SharedWriterSession;
 import io.oncefs.client.session.write.WriterAdmin;
 import io.oncefs.client.session.write.WriterOpener;
@@ -75,6 +76,7 @@ public final class ClusterSession implements AutoCloseable {
   private final ReplicaHealth health;
   private final HedgedReads hedging;
   private final NamedTransactions named;
+  private final SmallTransactions small;
   private final Set<AppendSession> appenders = new LinkedHashSet<>();
   private final List<CompletableFuture<Void>> closingWriters = new ArrayList<>();
   private final PendingOperations pending = new PendingOperations();
@@ -127,6 +129,11 @@ public final class ClusterSession implements AutoCloseable {
     this.health = new ReplicaHealth(host.clock());
     this.hedging = new HedgedReads(loop);
     this.named = new NamedTransactions(this, host.clock());
+    this.small = new SmallTransactions(this, this.masters, new PartPusher(context, tails::get));
+  }
+
+  public SmallTransactions smallTransactions() {
+    return small;
   }
 
   public NamedTransactions namedTransactions() {

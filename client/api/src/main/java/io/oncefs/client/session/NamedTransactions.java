@@ -10,15 +10,19 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Printable;
 import io.oncefs.common.RecentlyUsed;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
 import io.oncefs.runtime.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,23 +95,63 @@ public final class NamedTransactions {
   /** Begins a transaction. It fails with {@code ROLLED_BACK} if it would skip a lost one. */
   public CompletableFuture<MasterReply.Transaction> begin(
       String name, long sequence, long timeoutMillis) {
+    return begin(name, sequence, timeoutMillis, null);
+  }
+
+  /**
+   * Like the other method, but commits too if it can; see {@link SmallTransactions#beginAndCommit}.
+   * No check can precede that commit, so it requires the name's last commit to be the known one.
+   *
+   * @param parts null to only begin
+   */
+  public CompletableFuture<MasterReply.Transaction> begin(
+      String name, long sequence, long timeoutMillis, @Nullable List<BeginAndCommit.Part> parts) {
     Failure refusal;
+    Acknowledged last;
+    boolean hasPrepared;
     synchronized (this) {
-      refusal = history(name).refusal(name, sequence);
+      NameHistory history = history(name);
+      refusal = history.refusal(name, sequence);
+      last = history.committed();
+      hasPrepared = history.prepared().sequence() > 0;
     }
     if (refusal != null) {
       return OperationFailed.future(refusal);
     }
-    return session
-        .change(
-            request -> new BeginTransaction(request, name, sequence, timeoutMillis),
-            MasterReply.Transaction.class)
-        .exceptionallyCompose(thrown -> onNotBegun(name, thrown))
+    Function<RequestId, MasterRequest.Change> begin =
+        request -> new BeginTransaction(request, name, sequence, timeoutMillis);
+    BeginAndCommit.Follows follows =
+        last.sequence() == 0 ? null : new BeginAndCommit.Follows(last.id(), last.sequence());
+    CompletableFuture<MasterReply.Transaction> sent =
+        parts == null || hasPrepared || sequence <= last.sequence()
+            ? session.change(begin, MasterReply.Transaction.class)
+            : session.smallTransactions().beginAndCommit(begin, follows, parts);
+    return sent.exceptionallyCompose(thrown -> onNotBegun(name, thrown))
         .thenCompose(
             begun ->
-                check(begun.status())
-                    .thenCompose(checked -> admit(begun))
-                    .exceptionallyCompose(thrown -> abort(begun.status(), thrown)));
+                BeginAndCommit.hasCommitted(begun)
+                    ? onCommitted(begun)
+                    : check(begun.status())
+                        .thenCompose(checked -> admit(begun))
+                        .exceptionallyCompose(thrown -> abort(begun.status(), thrown)));
+  }
+
+  /** The commit stands even if its cluster cannot be identified. */
+  private CompletableFuture<MasterReply.Transaction> onCommitted(MasterReply.Transaction reply) {
+    TransactionStatus status = reply.status();
+    CompletableFuture<?> identified =
+        NameHistory.areClose(identifiedId, status.id())
+            ? completedFuture(status)
+            : identify(status);
+    return identified.handle(
+        (found, thrown) -> {
+          synchronized (this) {
+            NameHistory history = history(status.name());
+            history.onBegun(status);
+            history.onCommitted(Acknowledged.of(status, thrown == null ? cluster : null));
+          }
+          return reply;
+        });
   }
 
   /** The refusal of a sequence that was overtaken tells the producer the last one. */

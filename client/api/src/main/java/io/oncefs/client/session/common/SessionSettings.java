@@ -15,13 +15,15 @@ import java.util.concurrent.TimeUnit;
  * @param readAttemptNanos how long one replica may take before another one is asked
  * @param readAheadBytes how many bytes all readers together may read ahead
  * @param writer the default settings of appenders
+ * @param inlinePartBytes a larger part of a transaction is pushed to its primary
  */
 public record SessionSettings(
     long requestNanos,
     long masterAttemptNanos,
     long readAttemptNanos,
     long readAheadBytes,
-    WriterSettings writer) {
+    WriterSettings writer,
+    int inlinePartBytes) {
   /** A request timeout of 30 seconds, attempts of 2 seconds, and 64 MiB of read-ahead. */
   public static final SessionSettings DEFAULT =
       new SessionSettings(
@@ -35,5 +37,21 @@ public record SessionSettings(
         requestNanos <= TimeUnit.MILLISECONDS.toNanos(Limits.REQUEST_TIMEOUT_MILLIS_MAX),
         "the request timeout must be at most 10 minutes, got %s s",
         TimeUnit.NANOSECONDS.toSeconds(requestNanos));
+  }
+
+  /** Pushes only the parts that the masters would not take. */
+  public SessionSettings(
+      long requestNanos,
+      long masterAttemptNanos,
+      long readAttemptNanos,
+      long readAheadBytes,
+      WriterSettings writer) {
+    this(
+        requestNanos,
+        masterAttemptNanos,
+        readAttemptNanos,
+        readAheadBytes,
+        writer,
+        Limits.ROUND_BYTES_PER_FILE_MAX);
   }
 }

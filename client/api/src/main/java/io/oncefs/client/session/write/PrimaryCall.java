@@ -13,6 +13,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class PrimaryCall<R extends ChunkReply> {
   private final ClientContext context;
   private final FileTail tails;
-  private final Function<ChunkId, ChunkRequest> requestFor;
+  private final Function<Tail, ChunkRequest> requestFor;
   private final Class<R> expected;
   private final long beganNanos;
   private final long deadlineNanos;
@@ -38,7 +39,7 @@ final class PrimaryCall<R extends ChunkReply> {
   private PrimaryCall(
       ClientContext context,
       FileTail tails,
-      Function<ChunkId, ChunkRequest> requestFor,
+      Function<Tail, ChunkRequest> requestFor,
       Class<R> expected,
       long deadlineNanos) {
     this.context = context;
@@ -57,7 +58,8 @@ final class PrimaryCall<R extends ChunkReply> {
       Function<ChunkId, ChunkRequest> requestFor,
       Class<R> expected,
       long deadlineNanos) {
-    PrimaryCall<R> ask = new PrimaryCall<>(context, tails, requestFor, expected, deadlineNanos);
+    PrimaryCall<R> ask =
+        new PrimaryCall<>(context, tails, requestFor.compose(Tail::chunk), expected, deadlineNanos);
     ask.findTail(TailRequest.fresh(ask.beganNanos));
     return ask.answer;
   }
@@ -69,9 +71,25 @@ final class PrimaryCall<R extends ChunkReply> {
       Function<ChunkId, ChunkRequest> requestFor,
       Class<R> expected,
       long deadlineNanos) {
-    PrimaryCall<R> ask = new PrimaryCall<>(context, tails, requestFor, expected, deadlineNanos);
+    PrimaryCall<R> ask =
+        new PrimaryCall<>(context, tails, requestFor.compose(Tail::chunk), expected, deadlineNanos);
     ask.findTail(TailRequest.any());
     return ask.answer;
+  }
+
+  /**
+   * Like {@link #ask}, but tries any tail that meets a request first, and returns the one that
+   * accepts.
+   */
+  static CompletableFuture<Tail> deliver(
+      ClientContext context,
+      FileTail tails,
+      TailRequest first,
+      Function<Tail, ChunkRequest> requestFor) {
+    PrimaryCall<ChunkReply.Done> ask =
+        new PrimaryCall<>(context, tails, requestFor, ChunkReply.Done.class, context.deadline());
+    ask.findTail(first);
+    return ask.answer.thenApply(done -> Objects.requireNonNull(ask.tail));
   }
 
   private void findTail(TailRequest wanted) {
@@ -121,7 +139,7 @@ final class PrimaryCall<R extends ChunkReply> {
   private void send(Tail to, long timeoutNanos) {
     context.call(
         to.primary(),
-        requestFor.apply(to.chunk()),
+        requestFor.apply(to),
         timeoutNanos,
         reply -> onReply(to, reply),
         (failure, detail) -> onFailure(to, RetryCause.of(failure), failure + ": " + detail));

@@ -1,10 +1,12 @@
 package io.oncefs.ops.cli.transaction;
 
+import io.oncefs.client.CommitResult;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.RolledBack;
 import io.oncefs.client.Transaction;
 import io.oncefs.client.Transactions;
+import io.oncefs.common.Limits;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -14,11 +16,15 @@ import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.nio.file.AccessMode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -86,10 +92,65 @@ final class TransactionAppendCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     check();
+    Map<String, byte[]> parts = prepare || timeout != null ? null : readSmallFiles();
+    try {
+      if (parts == null) {
+        stream();
+      } else {
+        appendAtOnce(parts);
+      }
+    } catch (RolledBack lost) {
+      throw new CommandFailure(ExitCode.EXISTS, String.valueOf(lost.getMessage()));
+    }
+    return 0;
+  }
+
+  /**
+   * Returns the bytes for each path, or null if there are none or too many. It also returns null
+   * for a pipe, because a newer run must be able to fence a transaction that waits for its input.
+   */
+  private @Nullable Map<String, byte[]> readSmallFiles() throws CommandFailure, IOException {
+    Map<String, byte[]> parts = new LinkedHashMap<>();
+    int left = Limits.PUSHED_BYTES_MAX;
+    for (int i = 0; i < operands.size(); i += 2) {
+      String path = ClusterPath.normalize(operands.get(i));
+      String local = operands.get(i + 1);
+      if (local.equals(Streams.STANDARD)
+          || !Files.isRegularFile(Path.of(local))
+          || parts.containsKey(path)) {
+        return null;
+      }
+      try (InputStream in = Streams.source(local)) {
+        byte[] bytes = in.readNBytes(left + 1);
+        left -= bytes.length;
+        parts.put(path, bytes);
+      }
+      if (left < 0) {
+        return null;
+      }
+    }
+    return left == Limits.PUSHED_BYTES_MAX ? null : parts;
+  }
+
+  private void appendAtOnce(Map<String, byte[]> parts) throws Exception {
+    try (OnceFs fs = cluster.connectToCreate()) {
+      resume(fs);
+      CommitResult result =
+          name == null || sequence == null
+              ? fs.transactions().append(parts)
+              : fs.transactions().append(name, sequence, parts);
+      if (result.duplicate() || result.resumed()) {
+        sayIgnored();
+      }
+      TransactionOutput.print(options, result);
+    }
+  }
+
+  private void stream() throws Exception {
     try (OnceFs fs = cluster.connectToCreate();
         Transaction txn = begin(fs)) {
       if (txn.isDuplicate()) {
-        options.say("the input is ignored, because " + name + " has reached sequence " + sequence);
+        sayIgnored();
       } else {
         appendInputs(txn);
       }
@@ -104,7 +165,10 @@ final class TransactionAppendCommand implements Callable<Integer> {
         TransactionOutput.print(options, txn.commit());
       }
     }
-    return 0;
+  }
+
+  private void sayIgnored() {
+    options.say("the input is ignored, because " + name + " has reached sequence " + sequence);
   }
 
   /** A producer that failed leaves an empty input, which must not use up the sequence. */
@@ -130,17 +194,17 @@ final class TransactionAppendCommand implements Callable<Integer> {
     }
   }
 
-  private Transaction begin(OnceFs fs) throws OnceFsException, CommandFailure {
+  private Transaction begin(OnceFs fs) throws OnceFsException {
     Duration open = Objects.requireNonNullElse(timeout, Transactions.DEFAULT_TIMEOUT);
+    resume(fs);
+    return name == null || sequence == null
+        ? fs.transactions().begin(open)
+        : fs.transactions().begin(name, sequence, open);
+  }
+
+  private void resume(OnceFs fs) throws OnceFsException {
     if (name != null && after != null) {
       fs.transactions().resumeAfter(name, after);
-    }
-    try {
-      return name == null || sequence == null
-          ? fs.transactions().begin(open)
-          : fs.transactions().begin(name, sequence, open);
-    } catch (RolledBack lost) {
-      throw new CommandFailure(ExitCode.EXISTS, String.valueOf(lost.getMessage()));
     }
   }
 

@@ -1,0 +1,72 @@
+package io.oncefs.client;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.session.common.SessionEvents;
+import io.oncefs.protocol.BeginAndCommit;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Tests what a client reports when its one request gets no final answer. */
+class CommitsInDoubtTest {
+  private static final Map<String, byte[]> PARTS = Map.of("/f", new byte[1]);
+  private static final MasterReply UNKNOWN =
+      new MasterReply.Failed(MasterReply.Failed.Code.OUTCOME_UNKNOWN, "the leader has changed");
+
+  private final Set<RequestId> begins = ConcurrentHashMap.newKeySet();
+  private volatile MasterReply toBegin = UNKNOWN;
+  private volatile boolean aborted;
+
+  @AutoClose
+  private final OnceFs fs =
+      new DirectCalls((server, request) -> null, this::master)
+          .connect(Duration.ofSeconds(1), SessionEvents.NONE);
+
+  private MasterReply master(MasterRequest request) {
+    if (request instanceof TransactionChange.AbortTransaction) {
+      aborted = true;
+      return answer(State.ABORTED);
+    }
+    begins.add(((MasterRequest.Change) request).request());
+    return request instanceof BeginAndCommit ? UNKNOWN : toBegin;
+  }
+
+  private static MasterReply answer(State state) {
+    return new MasterReply.Transaction(
+        new TransactionStatus(7, "", 0, state, 1, 2, List.of()), true);
+  }
+
+  @Test
+  void theBeginUnderTheSameRequestIdFindsTheCommit() throws Exception {
+    toBegin = answer(State.COMMITTED);
+    assertEquals(new CommitResult(7, false, List.of()), fs.transactions().append(PARTS));
+    assertEquals(1, begins.size());
+  }
+
+  @Test
+  void aTransactionThatWasOnlyBegunIsAborted() {
+    toBegin = answer(State.OPEN);
+    assertEquals(
+        Unavailable.class,
+        assertThrows(OnceFsException.class, () -> fs.transactions().append(PARTS)).getClass());
+    assertTrue(aborted);
+  }
+
+  @Test
+  void withoutAnyAnswerTheOutcomeIsUnknown() {
+    assertThrows(OutcomeUnknown.class, () -> fs.transactions().append(PARTS));
+  }
+}

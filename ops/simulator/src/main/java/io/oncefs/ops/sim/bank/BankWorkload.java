@@ -20,6 +20,7 @@ import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tellers, a coordinator, depositors and auditors on a few accounts. In the end every transfer
@@ -169,7 +171,7 @@ public final class BankWorkload extends SwitchableWorkload {
       return isTransfer(step.status());
     }
     if (command instanceof Command.CommitRound round) {
-      return branch.begun().containsKey(round.members().get(0).transaction());
+      return transfer(branch, round.members().get(0)) != null;
     }
     if (!(command instanceof Command.Change logged)) {
       return true;
@@ -191,7 +193,10 @@ public final class BankWorkload extends SwitchableWorkload {
       saw(CoverageProbe.ROUND_OF_SEVERAL);
     }
     for (RoundMember each : round.members()) {
-      Posting transfer = Objects.requireNonNull(branch.begun().get(each.transaction()));
+      if (each.opening() != null) {
+        saw(CoverageProbe.TRANSFER_IN_ONE_REQUEST);
+      }
+      Posting transfer = Objects.requireNonNull(transfer(branch, each));
       onCommit(branch, transfer, each.parts());
     }
   }
@@ -215,7 +220,15 @@ public final class BankWorkload extends SwitchableWorkload {
     return new Posting(Integer.parseInt(status.name()), status.sequence());
   }
 
-  private static String path(int account) {
+  /** Returns null if the member is not a transfer. */
+  private static @Nullable Posting transfer(Branch branch, RoundMember member) {
+    BeginTransaction begin = member.begin();
+    return begin != null && begin.name().matches("[0-9]+")
+        ? new Posting(Integer.parseInt(begin.name()), begin.sequence())
+        : branch.begun().get(member.transaction());
+  }
+
+  static String path(int account) {
     return ROOT + "/account-" + account;
   }
 

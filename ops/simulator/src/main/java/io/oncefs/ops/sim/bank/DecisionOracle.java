@@ -87,7 +87,12 @@ final class DecisionOracle {
     if (command instanceof Command.CommitRound round
         && outcome.result() instanceof Result.Cleared) {
       for (RoundMember each : round.members()) {
-        State first = decisions.putIfAbsent(each.transaction(), State.COMMITTED);
+        // A transaction that its round begins has no earlier decision. The ledger checks its
+        // sequence.
+        State first =
+            each.opening() != null
+                ? null
+                : decisions.putIfAbsent(each.transaction(), State.COMMITTED);
         bank.require(first == null, each, "was decided before as", first);
         bank.journalHasBytes |= each.parts().size() > 2;
       }

@@ -9,12 +9,12 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.coverage.Excuse;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
-import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,10 +61,18 @@ final class Teller extends BankActor {
         new Posting(
             number, Math.max(1, sequence - (random.nextInt(6) == 0 ? 1 + random.nextInt(2) : 0)));
     long timeoutMillis = anyTimeout();
+    List<BeginAndCommit.Part> parts = random.nextInt(5) < 2 ? partsOf(transfer) : null;
+    CompletableFuture<MasterReply.Transaction> sent =
+        named().begin(name(), transfer.sequence(), timeoutMillis, parts);
     await(
-        named().begin(name(), transfer.sequence(), timeoutMillis),
+        sent,
         begun -> {
-          if (begun.state() == State.OPEN) {
+          if (BeginAndCommit.hasCommitted(sent.join())) {
+            onRoundEnded(begun);
+          } else if (begun.state() == State.OPEN) {
+            if (parts != null) {
+              hit(CoverageProbe.TRANSFER_ONLY_BEGUN);
+            }
             unlessDropped(() -> chooseFiles(begun.id(), transfer));
           } else if (begun.state() == State.PREPARED) {
             hit(CoverageProbe.TRANSFER_RESUMED);
@@ -73,6 +82,14 @@ final class Teller extends BankActor {
             ended(begun);
           }
         });
+  }
+
+  private List<BeginAndCommit.Part> partsOf(Posting transfer) {
+    Stream<String> journal =
+        random.nextInt(4) == 0 ? Stream.of(BankWorkload.JOURNAL) : Stream.empty();
+    return Stream.concat(transfer.accounts().stream().map(BankWorkload::path), journal)
+        .map(path -> BeginAndCommit.Part.of(path, null, Slice.of(transfer.bytes())))
+        .toList();
   }
 
   private String name() {
@@ -179,21 +196,10 @@ final class Teller extends BankActor {
     List<SmallPart> parts =
         targets.stream().map(each -> new SmallPart(each, bytes, bytes.crc32c())).toList();
     then(
-        session()
-            .change(
-                request -> new CommitSmallTransaction(request, id, parts),
-                MasterReply.Transaction.class),
+        session().smallTransactions().commit(id, parts),
         reply -> {
           onReported(reply.status(), began);
-          if (reply.status().state() == State.COMMITTED
-              && bank.hasAttemptsLeft()
-              && random.nextInt(4) > 0) {
-            // Goes on without a pause, so that rounds follow each other and have several members.
-            sequence = Math.max(sequence, transfer.sequence() + 1);
-            act();
-          } else {
-            unlessDropped(() -> ended(reply.status()));
-          }
+          onRoundEnded(reply.status());
         },
         failure -> {
           if (failure.kind() == Failure.Kind.PRECONDITION_FAILED) {
@@ -203,6 +209,16 @@ final class Teller extends BankActor {
             next();
           }
         });
+  }
+
+  private void onRoundEnded(TransactionStatus status) {
+    if (status.state() == State.COMMITTED && bank.hasAttemptsLeft() && random.nextInt(4) > 0) {
+      // Goes on without a pause, so that rounds follow each other and have several members.
+      sequence = Math.max(sequence, status.sequence() + 1);
+      act();
+    } else {
+      unlessDropped(() -> ended(status));
+    }
   }
 
   private void addParts(long id, Posting transfer, List<FileId> targets) {

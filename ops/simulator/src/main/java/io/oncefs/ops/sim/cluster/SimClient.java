@@ -22,6 +22,9 @@ public final class SimClient extends SimNode {
   /** Small enough that readers exhaust the read-ahead budget. */
   private static final long AHEAD_BYTES = 1L << 20;
 
+  /** Small enough that the same round has both pushed and inline parts. */
+  private static final int INLINE_PART_BYTES = 150;
+
   /** Has a shorter delivery timeout than production, so that runs reach it. */
   public static final WriterSettings WRITER_SETTINGS =
       WriterSettings.DEFAULT.withDelivery(30 * SECOND);
@@ -85,7 +88,8 @@ public final class SimClient extends SimNode {
     chunkCalls = calls;
     masterCalls = masterInterceptor.apply(network.masterCalls(started));
     SessionSettings settings =
-        new SessionSettings(REQUEST_NANOS, 2 * SECOND, 2 * SECOND, AHEAD_BYTES, WRITER_SETTINGS);
+        new SessionSettings(
+            REQUEST_NANOS, 2 * SECOND, 2 * SECOND, AHEAD_BYTES, WRITER_SETTINGS, INLINE_PART_BYTES);
     session =
         new ClusterSession(
             started.host(), calls, masterCalls, masters, settings, SessionEvents.NONE);

@@ -3,6 +3,8 @@ package io.oncefs.ops.sim.consume;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
+import io.oncefs.master.model.command.RoundMember;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,7 +61,13 @@ final class StaleCommitRace {
               : sequence;
     } else if (command instanceof Command.CommitRound round
         && outcome.result() instanceof Result.Cleared) {
-      round.members().forEach(each -> sequence = begun.getOrDefault(each.transaction(), sequence));
+      for (RoundMember each : round.members()) {
+        BeginTransaction begin = each.begin();
+        sequence =
+            begin != null && begin.name().startsWith("consumer/")
+                ? begin.sequence()
+                : begun.getOrDefault(each.transaction(), sequence);
+      }
     }
   }
 

@@ -58,6 +58,21 @@ final class ReplicaObserver {
 
   private void answered(
       StoreId store, ObservedChunk observed, ChunkRequest request, ChunkReply reply) {
+    counts.hitIf(
+        reply instanceof ChunkReply.Vote
+            && request instanceof ChunkRequest.PrepareParts round
+            && !round.pushed().isEmpty(),
+        CoverageProbe.PUSHED_PART_STORED);
+    counts.hitIf(
+        reply instanceof ChunkReply.Done
+            && request instanceof ChunkRequest.PushPart push
+            && push.user() != null,
+        CoverageProbe.PUSHED_PART_MOVED);
+    counts.hitIf(
+        reply instanceof Refused
+            && request instanceof ChunkRequest.ClaimPart claim
+            && claim.primary() != null,
+        CoverageProbe.PUSHED_PART_MISSING);
     if (reply instanceof Fenced fenced) {
       observed.answers.put(store, fenced);
       detectLostSuffix(observed);

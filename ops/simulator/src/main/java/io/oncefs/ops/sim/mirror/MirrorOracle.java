@@ -27,6 +27,7 @@ import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.mirror.TreeHistory.Piece;
 import io.oncefs.ops.sim.mirror.TreeHistory.Version;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.mirror.MirrorStatus.Phase;
@@ -172,12 +173,23 @@ final class MirrorOracle {
       }
     } else if (command instanceof Command.CommitRound round
         && outcome.result() instanceof Result.Cleared) {
-      round
-          .members()
-          .forEach(
-              each ->
-                  addCommit(Objects.requireNonNull(begun.get(each.transaction())), each.parts()));
+      round.members().forEach(each -> addCommit(statusOf(each), each.parts()));
     }
+  }
+
+  private TransactionStatus statusOf(RoundMember member) {
+    if (member.opening() == null) {
+      return Objects.requireNonNull(begun.get(member.transaction()));
+    }
+    BeginTransaction begin = member.begin();
+    return new TransactionStatus(
+        0,
+        begin == null ? "" : begin.name(),
+        begin == null ? 0 : begin.sequence(),
+        TransactionStatus.State.COMMITTED,
+        0,
+        0,
+        List.of());
   }
 
   private void addCommit(TransactionStatus status, List<RoundMember.Range> ranges) {

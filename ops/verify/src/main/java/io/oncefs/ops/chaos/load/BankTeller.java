@@ -11,14 +11,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
  * Makes numbered transfers, each a transaction with a debit in one file and a credit in another.
- * Some are large or prepared, and some meet an ordinary append or an edit that seals the file. Now
- * and then it dies between two steps, and its next life runs the same sequence again. {@link
- * BankAuditor} checks the files.
+ * Some are one request, some are large or prepared, and some meet an ordinary append or an edit
+ * that seals the file. Now and then it dies between two steps, and its next life runs the same
+ * sequence again. {@link BankAuditor} checks the files.
  */
 final class BankTeller implements Client {
 
@@ -30,7 +32,7 @@ final class BankTeller implements Client {
   /** Stands in place of the teller in a record that is not a transfer. */
   static final long FILLER = -1;
 
-  /** More than a small transaction may append to one file. */
+  /** Too large to be sent with the commit, so it is pushed or staged. */
   private static final int LARGE_BYTES = Limits.ROUND_BYTES_PER_FILE_MAX + RECORD_BYTES;
 
   private static final Duration INTERVAL = Duration.ofMillis(300);
@@ -82,6 +84,18 @@ final class BankTeller implements Client {
   /** Returns false if the teller died, in which case the transaction is not even closed. */
   private boolean transfer(OnceFs fs, long sequence) throws IOException {
     byte[] record = ByteBuffer.allocate(RECORD_BYTES).putLong(number).putLong(sequence).array();
+    if (random.nextInt(3) == 0) {
+      Map<String, byte[]> parts = new HashMap<>();
+      for (String each : FILES) {
+        parts.put(
+            each,
+            random.nextInt(20) == 0
+                ? ByteBuffer.wrap(filler(LARGE_BYTES)).put(record).array()
+                : record);
+      }
+      fs.transactions().append(name(), sequence, parts);
+      return !dies();
+    }
     Transaction txn = fs.transaction(name(), sequence);
     for (String each : FILES) {
       if (dies()) {

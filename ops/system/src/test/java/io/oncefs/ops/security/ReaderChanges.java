@@ -86,6 +86,9 @@ final class ReaderChanges {
     ALL.put("BeginTransaction,CommitSmallTransaction", c -> c.transact(false, true));
     ALL.put(
         "AddTransactionParts,PrepareTransaction,CommitTransaction", c -> c.transact(true, true));
+    ALL.put(
+        "BeginAndCommit",
+        c -> c.fs.transactions().append(Map.of(c.fileAt(), bytes(c.world.newRecords()))));
     ALL.put("AbortTransaction", c -> c.transact(true, false));
     ALL.put("MirrorChange", ReaderChanges::mirror);
     ALL.put(

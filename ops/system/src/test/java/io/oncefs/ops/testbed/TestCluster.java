@@ -3,6 +3,8 @@ package io.oncefs.ops.testbed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.codahale.metrics.Counting;
+import com.codahale.metrics.Gauge;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.tables.DurableFiles;
@@ -138,5 +140,37 @@ public class TestCluster implements BeforeAllCallback, AfterAllCallback {
     return CommandResult.run(
         Stream.concat(Stream.of(arguments), Stream.of("--masters", masters()))
             .toArray(String[]::new));
+  }
+
+  /**
+   * Returns how many chunks were sealed because a replica was slow, which a busy machine causes.
+   */
+  public long stalls() {
+    return sum(".*seals-asked.*(silent|not.started).*");
+  }
+
+  /** Returns the sum of the counts and gauges whose names match, over all servers and disks. */
+  public long sum(String pattern) {
+    return servers.servers().stream()
+        .flatMap(each -> each.metricsByDisk().values().stream())
+        .flatMap(List::stream)
+        .flatMap(each -> each.getMetrics().entrySet().stream())
+        .filter(each -> each.getKey().matches(pattern))
+        .mapToLong(
+            each ->
+                each.getValue() instanceof Gauge<?> gauge
+                    ? (Long) gauge.getValue()
+                    : ((Counting) each.getValue()).getCount())
+        .sum();
+  }
+
+  /**
+   * Asserts the chunks of a file. Each stall since an earlier count excuses two more: one without
+   * the slow replica, and one with it.
+   */
+  public void assertChunks(long expected, String path, long earlierStalls) throws IOException {
+    long chunks = admin.stat(path).chunks();
+    long excused = 2 * (stalls() - earlierStalls);
+    assertEquals((double) expected, (double) chunks, (double) excused, "chunks of " + path);
   }
 }

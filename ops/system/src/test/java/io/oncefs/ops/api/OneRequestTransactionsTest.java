@@ -1,0 +1,312 @@
+package io.oncefs.ops.api;
+
+import static io.oncefs.ops.api.Contents.read;
+import static io.oncefs.ops.api.Contents.utf8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.CommitResult;
+import io.oncefs.client.ConsumerOptions;
+import io.oncefs.client.FileSettings;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.QuotaExceeded;
+import io.oncefs.client.QuotaInfo;
+import io.oncefs.client.RecordConsumer;
+import io.oncefs.client.Transaction;
+import io.oncefs.ops.testbed.TestCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Counts the log entries and chunks of commits, and compares one request with a stepwise
+ * transaction.
+ */
+@Timeout(300)
+@Tag("long")
+class OneRequestTransactionsTest {
+  private static final int MIB = 1 << 20;
+
+  /** Two seals, each with its confirmation and a new tail. */
+  private static final int ENTRIES_PER_STALL = 6;
+
+  @RegisterExtension static final TestCluster CLUSTER = new TestCluster(3);
+
+  private final OnceFs fs = CLUSTER.fs();
+  private final long stalls = CLUSTER.stalls();
+
+  @AutoClose("shutdownNow")
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  @BeforeAll
+  static void awaitServers() throws Exception {
+    Contents.awaitThreeReplicas(CLUSTER.fs());
+  }
+
+  /** Counts logged commands whose kind contains a text. Several may share a Raft entry. */
+  private static long logged(String kind) {
+    return CLUSTER.sum(".*commands[^-].*" + kind + ".*");
+  }
+
+  private static byte[] random(long seed, int length) {
+    byte[] bytes = new byte[length];
+    new SplittableRandom(seed).nextBytes(bytes);
+    return bytes;
+  }
+
+  private RecordConsumer consumer(String root) throws IOException {
+    fs.append(root + "/in", utf8("line\n".repeat(10_000)));
+    RecordConsumer consumer =
+        fs.consumer("copy", root + "/in", ConsumerOptions.DEFAULT.maxPollRecords(1));
+    commit(consumer, root, new byte[1]);
+    return consumer;
+  }
+
+  private static void commit(RecordConsumer consumer, String root, byte[] output)
+      throws IOException {
+    assertEquals(1, consumer.poll(Duration.ofMinutes(1)).size());
+    consumer.append(root + "/out", output);
+    assertTrue(consumer.commit());
+  }
+
+  private void assertChunks(long ofOutput, String root) throws IOException {
+    CLUSTER.assertChunks(ofOutput, root + "/out", stalls);
+    CLUSTER.assertChunks(
+        1, fs.consumers().cursorOf("copy", root + "/in", ConsumerOptions.DEFAULT), stalls);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1 << 10, 300 << 10, 8 * MIB})
+  void aCommitTakesOneEntryAndAddsAChunkOnlyWhenOneIsFull(int size) throws Exception {
+    String root = "/counted-" + size;
+    RecordConsumer consumer = consumer(root);
+    int commits = 21;
+    long before = logged("");
+    for (int i = 0; i < commits; i++) {
+      commit(consumer, root, random(i, size));
+    }
+    long entries = logged("") - before;
+    long stalled = CLUSTER.stalls() - stalls;
+    System.out.println(
+        commits
+            + " commits of "
+            + size
+            + " bytes took "
+            + entries
+            + " entries, with "
+            + stalled
+            + " stalls");
+    assertTrue(
+        entries >= commits && entries <= 1.3 * commits + ENTRIES_PER_STALL * stalled,
+        "entries: " + entries);
+    assertChunks(1 + (long) commits * size / (64 * MIB), root);
+    try (InputStream in = fs.open(root + "/out")) {
+      assertEquals(0, in.read());
+      for (int i = 0; i < commits; i++) {
+        assertArrayEquals(random(i, size), in.readNBytes(size));
+      }
+      assertEquals(-1, in.read());
+    }
+  }
+
+  @Test
+  void aConsumerAddsNoChunkWhileAnotherTreeIsSnapshotted() throws Exception {
+    RecordConsumer consumer = consumer("/beside");
+    Future<?> snapshots =
+        threads.submit(
+            () -> {
+              for (int i = 0; i < 5; i++) {
+                fs.append("/tree/a/b/c/log", utf8("x"));
+                fs.createSnapshot("/tree", "/snapshot-" + i);
+              }
+              return null;
+            });
+    for (int i = 0; i < 9_000 && !snapshots.isDone(); i++) {
+      commit(consumer, "/beside", utf8("x"));
+    }
+    snapshots.get();
+    assertChunks(1, "/beside");
+  }
+
+  @Test
+  void theDefaultPollGrowsAndItsCommitsAreNotStaged() throws Exception {
+    byte[] line = utf8("x".repeat(1_023) + "\n");
+    fs.append("/growing/in", utf8(("x".repeat(1_023) + "\n").repeat(8_000)));
+    RecordConsumer consumer = fs.consumer("copy", "/growing/in");
+    int commits = 0;
+    for (int copied = 0; copied < 8_000; commits++) {
+      int records = consumer.poll(Duration.ofMinutes(1)).size();
+      for (int i = 0; i < 3 * records; i++) {
+        consumer.append("/growing/out", line);
+      }
+      assertTrue(consumer.commit());
+      copied += records;
+    }
+    assertTrue(commits <= 12, "commits: " + commits);
+    assertChunks(1, "/growing");
+  }
+
+  @Test
+  void concurrentPushedPartsFollowTheTailAndKeepTheirOrder() throws Exception {
+    fs.create("/rolling/data", new FileSettings(0, 0, 2 * MIB));
+    fs.create("/rolling/index");
+    long staged = logged("AddTransactionParts");
+    List<Callable<Object>> clients = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      int first = 20 * i;
+      clients.add(
+          () -> {
+            for (int number = first; number < first + 20; number++) {
+              fs.transactions()
+                  .append(
+                      Map.of(
+                          "/rolling/data",
+                          rollingPart(number),
+                          "/rolling/index",
+                          new byte[] {(byte) number}));
+            }
+            return null;
+          });
+    }
+    for (Future<Object> each : threads.invokeAll(clients)) {
+      each.get();
+    }
+    ByteArrayOutputStream expected = new ByteArrayOutputStream();
+    for (byte number : read(fs, "/rolling/index")) {
+      expected.write(rollingPart(number));
+    }
+    assertArrayEquals(expected.toByteArray(), read(fs, "/rolling/data"));
+    assertEquals(80, fs.length("/rolling/index"));
+    CLUSTER.assertChunks(1, "/rolling/index", stalls);
+    assertEquals(staged, logged("AddTransactionParts"));
+  }
+
+  private static byte[] rollingPart(int number) {
+    return random(number, number % 3 == 0 ? 100 : (300 << 10) + number);
+  }
+
+  @Test
+  void aTailUnderAQuotaIsOpenedLargeEnoughAndTheQuotaHolds() throws Exception {
+    fs.create("/quota/f");
+    fs.setQuota("/quota", QuotaInfo.UNLIMITED, 30 * MIB);
+    Map<String, byte[]> parts = Map.of("/quota/f", new byte[3 * MIB]);
+    long staged = logged("AddTransactionParts");
+    for (int i = 0; i < 10; i++) {
+      assertEquals(3L * MIB * i, fs.transactions().append(parts).offset("/quota/f"));
+      assertTrue(i > 4 || staged == logged("AddTransactionParts"), "commit " + i + " was staged");
+    }
+    assertThrows(QuotaExceeded.class, () -> fs.transactions().append(parts));
+    assertEquals(30L * MIB, fs.length("/quota/f"));
+  }
+
+  @Test
+  void manyMediumPartsAndAStepwiseTransactionAreNotStaged() throws Exception {
+    Map<String, byte[]> parts = new TreeMap<>();
+    for (int i = 0; i < 32; i++) {
+      parts.put("/many/" + i, random(i, 256 << 10));
+    }
+    long staged = logged("AddTransactionParts");
+    stepwise("many", 1, parts);
+    fs.transactions().append("many", 2, parts);
+    assertEquals(staged, logged("AddTransactionParts"));
+    for (Map.Entry<String, byte[]> each : parts.entrySet()) {
+      assertArrayEquals(
+          ByteBuffer.allocate(512 << 10).put(each.getValue()).put(each.getValue()).array(),
+          read(fs, each.getKey()));
+    }
+  }
+
+  private CommitResult stepwise(String name, long sequence, Map<String, byte[]> parts)
+      throws IOException {
+    try (Transaction txn = fs.transaction(name, sequence)) {
+      for (Map.Entry<String, byte[]> each : parts.entrySet()) {
+        txn.append(each.getKey(), each.getValue());
+      }
+      return txn.commit();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void oneRequestHasTheOutcomesOfAStepwiseTransaction(int seed) throws Exception {
+    assertIterableEquals(
+        history("/steps-" + seed, seed, false), history("/once-" + seed, seed, true));
+  }
+
+  /** Runs random transactions between rivals and edits, and returns all that they can observe. */
+  private List<String> history(String root, int seed, boolean oneRequest) throws Exception {
+    Random random = new Random(seed);
+    int[] sizes = {0, 1, 10, 100, 1_000, 256 << 10, (256 << 10) + 1};
+    List<String> seen = new ArrayList<>();
+    fs.create(root + "/0", Contents.SMALL_CHUNKS);
+    try (OnceFs rival = CLUSTER.servers.connect()) {
+      for (int i = 0; i < 70; i++) {
+        long sequence =
+            Math.max(
+                1,
+                rival.transactions().lastSequence(root)
+                    + (random.nextBoolean() ? 1 : random.nextInt(5) - 2));
+        String path = root + "/" + random.nextInt(3);
+        Map<String, byte[]> parts = new TreeMap<>();
+        for (int count = random.nextInt(4); count > 0; count--) {
+          parts.put(root + "/" + random.nextInt(3), random(i, sizes[random.nextInt(sizes.length)]));
+        }
+        try {
+          switch (random.nextInt(20)) {
+            case 0, 1 -> rival.transaction(root, sequence).append(path, utf8("open"));
+            case 2, 3 -> rival.transaction(root, sequence).prepare();
+            case 4 -> rival.transaction(root, sequence).commit();
+            case 5 -> fs.finish(path);
+            case 6, 7 -> fs.delete(path, false);
+            default -> {
+              CommitResult result =
+                  oneRequest
+                      ? fs.transactions().append(root, sequence, parts)
+                      : stepwise(root, sequence, parts);
+              seen.add(
+                  i
+                      + " "
+                      + result.duplicate()
+                      + " "
+                      + result.resumed()
+                      + " "
+                      + parts.keySet().stream().map(result::offset).toList());
+            }
+          }
+        } catch (OnceFsException refused) {
+          seen.add(i + " " + refused.getClass().getSimpleName());
+        }
+        fs.transactions().list().stream()
+            .filter(each -> each.name().equals(root))
+            .forEach(each -> seen.add(each.sequence() + " " + each.state()));
+        seen.add(fs.exists(path) ? "content " + Arrays.hashCode(read(fs, path)) : "missing");
+      }
+    }
+    return seen;
+  }
+}

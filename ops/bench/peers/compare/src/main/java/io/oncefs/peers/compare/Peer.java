@@ -12,9 +12,15 @@ enum Peer {
   CURL("curl", Work.READ_TIER, Work.READ_TIER_DELAYED),
   REPLICATED("A replicated read", Work.READ_CODED, Work.READ_DEGRADED),
   PLAIN("A plain cold read", Work.READ_ENCRYPTED),
-  CREATE("A create", Work.TRANSACTION),
+  CREATE("A create", Work.TRANSACTION, Work.ONE_REQUEST),
   ARCHIVE("OnceFS without an archive", Work.CREATE),
-  KAFKA("Kafka", Work.APPEND_256, Work.TRANSACTION, Work.CONSUME_100, Work.CONSUME_500),
+  KAFKA(
+      "Kafka",
+      Work.APPEND_256,
+      Work.TRANSACTION,
+      Work.CONSUME_100,
+      Work.CONSUME_500,
+      Work.CONSUME_4000),
   HDFS("HDFS", Work.WRITE, Work.READ_WARM, Work.READ_COLD, Work.STAT, Work.CREATE, Work.SMALL_FILE),
   MINIO("MinIO", Work.PUT_SMALL, Work.GET_SMALL, Work.PUT_LARGE, Work.GET_LARGE),
   /** Comes last, because the kills add a fourth chunkserver. */

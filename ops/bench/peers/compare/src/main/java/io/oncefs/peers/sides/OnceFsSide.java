@@ -87,8 +87,8 @@ public final class OnceFsSide implements Side {
     return switch (work) {
       case APPEND_1, APPEND_16, APPEND_256 ->
           Appends.workload(work, new LogFile(path, work == Work.APPEND_1));
-      case TRANSACTION -> transactions(path);
-      case CONSUME_100, CONSUME_500 ->
+      case TRANSACTION, ONE_REQUEST -> transactions(work, path);
+      case CONSUME_100, CONSUME_500, CONSUME_4000 ->
           Pipelines.workload(new OnceFsPipeline(fs(), path, Pipelines.batchRecords(work)));
       case WRITE ->
           Loops.once(() -> write(path, Work.LARGE_BYTES))
@@ -112,19 +112,25 @@ public final class OnceFsSide implements Side {
     return "/work-" + ++opened;
   }
 
-  private Workload transactions(String path) {
+  private Workload transactions(Work work, String path) {
     byte[] record = Work.content(Work.RECORD_BYTES);
     LongAdder committed = new LongAdder();
     List<String> targets = List.of(path + "/debits", path + "/credits");
     return Loops.parallel(
             (thread, number) -> {
-              try (Transaction transaction = fs().transaction("client-" + thread, number)) {
-                for (String each : targets) {
-                  transaction.append(each, record);
+              String name = path + "/client-" + thread;
+              if (work == Work.ONE_REQUEST) {
+                fs().transactions()
+                    .append(name, number, Map.of(targets.get(0), record, targets.get(1), record));
+              } else {
+                try (Transaction transaction = fs().transaction(name, number)) {
+                  for (String each : targets) {
+                    transaction.append(each, record);
+                  }
+                  transaction.commit();
                 }
-                transaction.commit();
-                committed.increment();
               }
+              committed.increment();
             })
         .withFinish(
             () -> {

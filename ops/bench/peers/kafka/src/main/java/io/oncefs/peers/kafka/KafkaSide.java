@@ -103,7 +103,8 @@ public final class KafkaSide implements Side {
   public Workload open(Work work) throws Exception {
     return switch (work) {
       case TRANSACTION -> transactions();
-      case CONSUME_100, CONSUME_500 -> Pipelines.workload(new TransactionalLoop(work));
+      case CONSUME_100, CONSUME_500, CONSUME_4000 ->
+          Pipelines.workload(new TransactionalLoop(work));
       default -> Appends.workload(work, new Partition(work.name()));
     };
   }

@@ -25,7 +25,7 @@ public final class Pipelines {
 
   /** Returns the most records that one commit may cover. */
   public static int batchRecords(Work work) {
-    return work == Work.CONSUME_100 ? 100 : 500;
+    return work == Work.CONSUME_100 ? 100 : work == Work.CONSUME_500 ? 500 : 4_000;
   }
 
   public static byte[] transform(byte[] value) {

@@ -189,11 +189,27 @@ public sealed interface ChunkRequest {
    *
    * @param before must be the replica's current position
    * @param committed the LSN below which everything is committed
+   * @param user the user who last appended to the chunk, or empty if that is unknown. It tells the
+   *     replica's fair shares who is waiting, and grants nothing.
    */
   @SentBy({CLIENT, CHUNKSERVER})
   record Prepare(
-      ChunkId chunk, Position before, PrepareContent content, Position after, long committed)
+      ChunkId chunk,
+      Position before,
+      PrepareContent content,
+      Position after,
+      long committed,
+      String user)
       implements ChunkRequest {
+    public Prepare(
+        ChunkId chunk, Position before, PrepareContent content, Position after, long committed) {
+      this(chunk, before, content, after, committed, "");
+    }
+
+    public Prepare withUser(String name) {
+      return new Prepare(chunk, before, content, after, committed, name);
+    }
+
     @Override
     public Lane lane() {
       return Lane.REPLICATE;

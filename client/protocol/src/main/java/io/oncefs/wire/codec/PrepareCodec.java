@@ -34,7 +34,8 @@ public final class PrepareCodec {
             .setChunk(prepare.chunk().value())
             .setBefore(ValueCodec.write(prepare.before()))
             .setAfter(ValueCodec.write(prepare.after()))
-            .setCommitted(prepare.committed());
+            .setCommitted(prepare.committed())
+            .setUser(prepare.user());
     PrepareContent content = prepare.content();
     return content instanceof Batch batch
         ? message.setBatch(write(batch)).build()
@@ -47,7 +48,8 @@ public final class PrepareCodec {
         ValueCodec.readPosition("prepare.before", prepare.hasBefore(), prepare.getBefore()),
         readContent(prepare),
         ValueCodec.readPosition("prepare.after", prepare.hasAfter(), prepare.getAfter()),
-        FieldChecks.notNegative("prepare.committed", prepare.getCommitted()));
+        FieldChecks.notNegative("prepare.committed", prepare.getCommitted()),
+        prepare.getUser());
   }
 
   private static PrepareContent readContent(PrepareRequest prepare) {

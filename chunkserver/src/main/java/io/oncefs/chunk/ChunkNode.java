@@ -181,7 +181,7 @@ public final class ChunkNode implements ChunkService {
             fragments,
             settings.tiers(),
             chunk -> reportDamage(chunk, store.store()));
-    this.readShares = new ReadShares(clock, settings.engine());
+    this.readShares = new ReadShares(clock, control, meter, settings.engine());
     this.tierTasks =
         new TierTasks(
             host, control, store, engine, buckets, calls, fragments, keyring, settings.tiers());

@@ -1,5 +1,6 @@
 package io.oncefs.chunk;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
@@ -28,6 +29,7 @@ public final class DropwizardMeter implements EngineMeter {
   private final Meter servedBytes;
   private final Meter duplicates;
   private final Meter forgotten;
+  private final Counter delayed;
 
   public DropwizardMeter(MetricRegistry registry) {
     this.registry = registry;
@@ -44,6 +46,7 @@ public final class DropwizardMeter implements EngineMeter {
     this.servedBytes = registry.meter(PREFIX + "served-bytes");
     this.duplicates = registry.meter(PREFIX + "duplicates-answered");
     this.forgotten = registry.meter(PREFIX + "writers-forgotten");
+    this.delayed = registry.counter(PREFIX + "requests-delayed");
   }
 
   @Override
@@ -60,6 +63,11 @@ public final class DropwizardMeter implements EngineMeter {
   @Override
   public void served(long bytes) {
     servedBytes.mark(bytes);
+  }
+
+  @Override
+  public void requestDelayed() {
+    delayed.inc();
   }
 
   @Override

@@ -1,19 +1,25 @@
 package io.oncefs.chunk;
 
+import io.oncefs.chunk.engine.EngineMeter;
 import io.oncefs.chunk.engine.EngineSettings;
 import io.oncefs.common.Limits;
 import io.oncefs.common.UserLoad;
+import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.rpc.ReadAnswer;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.FairQueue;
 import io.oncefs.runtime.FairShares;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Admits the reads of users, so that none of them takes all the room for reads or for long polls.
+ * Admits the reads of users, so that none of them takes all the room for reads or for long polls. A
+ * heavy reader is delayed while lighter ones wait.
  */
 final class ReadShares {
   /** A read holds memory only while it is served, so more of them can wait than appends. */
@@ -21,8 +27,10 @@ final class ReadShares {
 
   private final FairShares reads;
   private final FairShares longPolls;
+  private final FairQueue queue;
 
-  ReadShares(Clock clock, EngineSettings settings) {
+  ReadShares(Clock clock, EventLoop loop, EngineMeter meter, EngineSettings settings) {
+    this.queue = new FairQueue(clock, loop, meter::requestDelayed);
     this.reads =
         new FairShares(
             clock, BYTES_PER_QUEUE_BYTE * settings.queueBytes(), settings.queueRequests());
@@ -35,16 +43,27 @@ final class ReadShares {
     if (user.equals(FairShares.NO_USER)) {
       serve.accept(request, answer);
     } else if (request.waitMillis() > 0 && longPolls.tryAcquire(user, 0)) {
-      serve.accept(request, after(() -> longPolls.release(user, 0), answer));
+      serve.accept(request, after(reply -> longPolls.release(user, 0), answer));
     } else if (reads.tryAcquire(user, bytes)) {
-      serve.accept(
+      Read withoutWait =
           new Read(
               request.chunk(),
               request.offset(),
               request.max(),
               request.provenLength(),
-              Math.min(0, request.waitMillis())),
-          after(() -> reads.release(user, bytes), answer));
+              Math.min(0, request.waitMillis()));
+      queue.submit(
+          user,
+          bytes,
+          ticket ->
+              serve.accept(
+                  withoutWait,
+                  after(
+                      reply -> {
+                        reads.release(user, bytes);
+                        ticket.finish(!(reply instanceof Refused));
+                      },
+                      answer)));
     } else {
       answer.accept(
           new Refused(
@@ -52,14 +71,14 @@ final class ReadShares {
     }
   }
 
-  private static ReadAnswer after(Runnable release, ReadAnswer answer) {
+  private static ReadAnswer after(Consumer<ChunkReply> release, ReadAnswer answer) {
     return ReadAnswer.of(
         reply -> {
-          release.run();
+          release.accept(reply);
           answer.accept(reply);
         },
         (reply, file) -> {
-          release.run();
+          release.accept(reply);
           answer.accept(reply, file);
         });
   }

@@ -15,6 +15,7 @@ import io.oncefs.protocol.ChunkRequest.ListReplicas;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.ChunkRequest.Verify;
 import io.oncefs.protocol.rpc.ReadAnswer;
+import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FairShares;
 import io.oncefs.runtime.Host;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
 public final class Engine {
   private final List<Shard> shards = new ArrayList<>();
   private final ReadExecutor readers;
+  private final WriteShares shares;
 
   /**
    * @param committers creates the committer of each shard, by index
@@ -45,17 +48,21 @@ public final class Engine {
       EngineSettings settings) {
     ReplicaViews views = new ReplicaViews();
     this.readers = new ReadExecutor(host, store, views, effectSink, meter, settings.readers());
+    List<EventLoop> loops =
+        IntStream.range(0, settings.shards()).mapToObj(i -> host.newLoop("shard-" + i)).toList();
+    PrepareLabels labels = new PrepareLabels(effectSink);
+    this.shares = new WriteShares(host.clock(), loops.get(0), labels, meter, settings);
     for (int i = 0; i < settings.shards(); i++) {
       shards.add(
           new Shard(
-              host.newLoop("shard-" + i),
+              loops.get(i),
               host,
               store,
               committers.apply(i),
               context,
               views,
               readers,
-              effectSink,
+              labels,
               meter,
               settings));
     }
@@ -81,7 +88,7 @@ public final class Engine {
     } else if (request instanceof Inspect inspect) {
       readers.inspect(inspect, answer);
     } else {
-      shardOf(request.chunk()).request(request, user, answer);
+      shares.request(shardOf(request.chunk()), request, user, answer);
     }
   }
 
@@ -130,17 +137,17 @@ public final class Engine {
 
   /** Returns the bytes of the requests that have not been answered yet. */
   public long waitingBytes() {
-    return shards.stream().mapToLong(Shard::waitingBytes).sum();
+    return shards.stream().mapToLong(Shard::waitingBytes).sum() + shares.waitingBytes();
   }
 
   /** Returns the number of requests that have not been answered yet. */
   public int waitingRequests() {
-    return shards.stream().mapToInt(Shard::waitingRequests).sum();
+    return shards.stream().mapToInt(Shard::waitingRequests).sum() + shares.waitingRequests();
   }
 
   /** Returns what each user asks of each shard. */
   public Stream<UserLoad> loads() {
-    return shards.stream().flatMap(Shard::loads);
+    return Stream.concat(shares.loads(), shards.stream().flatMap(Shard::loads));
   }
 
   /** Stops all loops after their current task, and then runs {@code closed}. */

@@ -19,6 +19,9 @@ public interface EngineMeter extends CoreMeter {
         public void served(long bytes) {}
 
         @Override
+        public void requestDelayed() {}
+
+        @Override
         public void batchCommitted(int records, long bytes, long queuedNanos, long votedNanos) {}
 
         @Override
@@ -42,4 +45,7 @@ public interface EngineMeter extends CoreMeter {
 
   /** Records the bytes of a read. */
   void served(long bytes);
+
+  /** Counts a request that waits because its user has a full share in service. */
+  void requestDelayed();
 }

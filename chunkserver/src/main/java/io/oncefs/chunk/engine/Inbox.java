@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * that resolve failures are always accepted: fences, seals, votes and timers.
  */
 final class Inbox {
+  static final Refused OVERLOADED =
+      new Refused(Code.OVERLOADED, 0, "this server is overloaded; slow down and try again");
+
   private static final int REQUEST_BYTES = 256;
   private static final int RECORD_BYTES = 128;
 
@@ -80,8 +83,7 @@ final class Inbox {
       counted = bounded(queries, request, user, 0, answer);
     }
     if (counted == null) {
-      answer.accept(
-          new Refused(Code.OVERLOADED, 0, "this server is overloaded; slow down and try again"));
+      answer.accept(OVERLOADED);
       return;
     }
     Consumer<ChunkReply> reply = counted;
@@ -104,7 +106,7 @@ final class Inbox {
    * Whether the request belongs to a direct write or to a round of transactions. A chunk has at
    * most one, and refusing it seals the chunk, so other appends must not use up their limit.
    */
-  private static boolean isUrgent(ChunkRequest request) {
+  static boolean isUrgent(ChunkRequest request) {
     return request instanceof ReturnTurn
         || request instanceof PrepareParts
         || request instanceof CommitParts
@@ -131,7 +133,7 @@ final class Inbox {
     };
   }
 
-  private static long bytesOf(ChunkRequest request) {
+  static long bytesOf(ChunkRequest request) {
     long bytes = REQUEST_BYTES;
     if (request instanceof Append append) {
       for (AppendRecord each : append.records()) {

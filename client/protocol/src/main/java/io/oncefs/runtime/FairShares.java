@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * already holds an equal part of that half, so the second half stays free for those who hold less.
  * Requests and bytes are both counted in this way.
  *
- * <p>A request is never delayed, because a client takes a silent server for a dead one.
+ * <p>This class bounds memory, and never delays a request. {@link FairQueue} acts on waiting time.
  */
 public final class FairShares {
   /** The user of servers and of unauthenticated callers. Only a full queue refuses it. */

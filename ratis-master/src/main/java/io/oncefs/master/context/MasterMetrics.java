@@ -76,6 +76,11 @@ public final class MasterMetrics {
     registry.counter(PREFIX + "bad-replicas").inc();
   }
 
+  /** Returns the counter of the requests that fair shares have delayed. */
+  public Counter delayedRequests() {
+    return registry.counter(PREFIX + "requests-delayed");
+  }
+
   public void heartbeat() {
     registry.counter(PREFIX + "heartbeats").inc();
   }

@@ -181,7 +181,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
             settings, views, liveness, reported, clock, proposer, leader, levels, metrics);
     this.reads =
         new ReadHandler(settings, host, log, views, replies, imageReaders, reported, proposer::now);
-    this.shares = new RequestShares(clock, settings.queuedChangesMax());
+    this.shares = new RequestShares(clock, loop, metrics, settings.queuedChangesMax());
     this.gateways = new Gateways(clock);
     this.linearizableReads = new LinearizableReads(log, loop);
     this.sampled = sample();

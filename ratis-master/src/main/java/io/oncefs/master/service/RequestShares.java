@@ -1,6 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.common.UserLoad;
+import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.protocol.FileChange.PutFile;
 import io.oncefs.protocol.MasterReply;
@@ -9,6 +10,8 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.FairQueue;
 import io.oncefs.runtime.FairShares;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Admits the requests of users to a master. Each kind of request has a limit that fits into the
- * queue behind it, so a user who is held to a fair share here cannot fill that queue. Thread-safe.
+ * queue behind it, so a user who is held to a fair share here cannot fill that queue. A heavy user
+ * is also delayed while lighter ones wait. Thread-safe.
  */
 final class RequestShares {
   private static final long LOGGED_BYTES_MAX = 24 << 20;
@@ -29,8 +33,13 @@ final class RequestShares {
   private final FairShares transactions;
   private final FairShares reads;
   private final FairShares watchers;
+  private final FairQueue logTurns;
+  private final FairQueue readTurns;
 
-  RequestShares(Clock clock, int queuedChangesMax) {
+  RequestShares(Clock clock, EventLoop loop, MasterMetrics metrics, int queuedChangesMax) {
+    Runnable onDelay = metrics.delayedRequests()::inc;
+    this.logTurns = new FairQueue(clock, loop, onDelay);
+    this.readTurns = new FairQueue(clock, loop, onDelay);
     // The first three kinds share the queue of the log.
     this.changes = new FairShares(clock, LOGGED_BYTES_MAX, queuedChangesMax / 2);
     this.smallFiles = new FairShares(clock, SmallFileWriter.BYTES_MAX, queuedChangesMax / 4);
@@ -54,16 +63,32 @@ final class RequestShares {
     }
     long bytes = bytesOf(request);
     if (queue.tryAcquire(user, bytes)) {
-      serve.accept(
-          reply -> {
-            queue.release(user, bytes);
-            answer.accept(reply);
-          });
+      startInTurn(
+          queue,
+          user,
+          bytes,
+          ticket ->
+              serve.accept(
+                  reply -> {
+                    queue.release(user, bytes);
+                    ticket.finish(!(reply instanceof Failed));
+                    answer.accept(reply);
+                  }));
     } else {
       answer.accept(
           new Failed(
               Code.UNAVAILABLE,
               "the master is overloaded, and has no room for further requests of " + user));
+    }
+  }
+
+  /** Watchers wait on purpose, and all writers of a file need its tail, so neither is delayed. */
+  private void startInTurn(
+      FairShares queue, String user, long bytes, Consumer<FairQueue.Ticket> start) {
+    if (queue.equals(watchers) || queue.equals(tails)) {
+      start.accept(FairQueue.Ticket.NONE);
+    } else {
+      (queue.equals(reads) ? readTurns : logTurns).submit(user, bytes, start);
     }
   }
 

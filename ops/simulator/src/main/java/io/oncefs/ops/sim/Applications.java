@@ -35,13 +35,14 @@ final class Applications {
   private final @Nullable RestoreWorkload restore;
 
   /** The cluster must not have started. */
-  Applications(Scenario scenario, int operations, SimCluster cluster, ActorWorkload.Run run) {
+  Applications(
+      long seed, Scenario scenario, int operations, SimCluster cluster, ActorWorkload.Run run) {
     Set<Feature> features = scenario.features();
-    // The other features need the level of the latest release.
+    // The other features need at least level 8.
     boolean alone = features.equals(Set.of(Feature.APPENDS, Feature.UPGRADE));
     upgrade =
         scenario.has(Feature.UPGRADE)
-            ? add(new UpgradeWorkload(cluster, run, operations, scenario.faults(), alone))
+            ? add(new UpgradeWorkload(cluster, run, operations, scenario.faults(), alone, seed))
             : null;
 
     Supplier<String> paths = () -> "/";

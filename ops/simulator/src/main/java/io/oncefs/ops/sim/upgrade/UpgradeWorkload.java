@@ -26,6 +26,7 @@ import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -48,22 +49,35 @@ public final class UpgradeWorkload extends ActorWorkload {
   /**
    * Installs the old versions, so the cluster must not have started.
    *
-   * @param fromAnyRelease whether they may be of any release; otherwise they are of version 0.2.0
+   * @param fromAnyRelease whether they may be of any release; otherwise the seed chooses between
+   *     the versions 0.2.0 and 0.3.0
    */
   public UpgradeWorkload(
-      SimCluster cluster, Run run, int attempts, Set<Fault> faults, boolean fromAnyRelease) {
+      SimCluster cluster,
+      Run run,
+      int attempts,
+      Set<Fault> faults,
+      boolean fromAnyRelease,
+      long seed) {
     super(cluster, run, attempts);
     this.versions = cluster.network.versions;
     this.old =
         fromAnyRelease
             ? RELEASED.get(cluster.scheduler.random().nextInt(RELEASED.size()))
-            : FeatureLevel.V8;
+            : recentLevel(seed);
     cluster.masters.forEach(each -> versions.installOld(each.address, old));
     // The masters rightly ignore a store that has left or has not registered yet.
     if (!faults.contains(Fault.LOSE_DISK) && !faults.contains(Fault.ASSIGN_DUTY)) {
       cluster.servers.forEach(each -> versions.installOld(each.address, old));
     }
     observe((command, outcome) -> requireSupport(command));
+  }
+
+  /** A generator of its own leaves the other draws of the seed as they are. */
+  private static FeatureLevel recentLevel(long seed) {
+    return new SplittableRandom(Long.reverse(seed)).nextBoolean()
+        ? FeatureLevel.V8
+        : FeatureLevel.V9;
   }
 
   private void requireSupport(Command command) {

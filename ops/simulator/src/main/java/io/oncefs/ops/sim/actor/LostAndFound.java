@@ -1,14 +1,20 @@
 package io.oncefs.ops.sim.actor;
 
 import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.model.row.FileRow;
+import io.oncefs.master.model.row.SalvageRow;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The bytes that a salvage has put into {@code /lost+found}. */
 public final class LostAndFound {
@@ -52,6 +58,26 @@ public final class LostAndFound {
       }
     }
     return new LostAndFound(files);
+  }
+
+  /** Returns whether the directory has bytes that a salvage has cut from the file at this path. */
+  public static boolean hasCutOf(SimCluster cluster, String path) {
+    Optional<FileId> directory = cluster.fileAt(PATH);
+    Optional<FileId> file = cluster.fileAt(path);
+    return directory.isPresent()
+        && file.isPresent()
+        && cluster.read(
+            rows ->
+                new FileTree(rows)
+                    .children(directory.get(), "", Integer.MAX_VALUE).stream()
+                        .flatMap(
+                            each ->
+                                Stream.ofNullable(
+                                    rows.rows(NamespaceTables.SALVAGED).get(each.id())))
+                        .anyMatch(
+                            each ->
+                                each.kind() == SalvageRow.Kind.CUT
+                                    && each.origin().equals(file.get())));
   }
 
   public boolean contains(byte[] bytes) {

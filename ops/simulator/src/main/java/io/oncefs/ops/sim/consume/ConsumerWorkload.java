@@ -41,6 +41,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,8 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   private static final int SKIPPING_READER = -2;
 
   private static final int FAILURES_MAX = 100;
+  private static final Pattern TRUNCATED_OUTPUT =
+      Pattern.compile("(/\\S+) was truncated during the transaction");
 
   final Records records;
   final RestoreExcuses excuses;
@@ -300,13 +304,10 @@ public final class ConsumerWorkload extends SwitchableWorkload {
    * that loses no entry still cuts off an undecided round, and keeps it in /lost+found.
    */
   private boolean excuseRollback(Failure failure) {
-    boolean cut = failure.message().contains("was truncated during the transaction");
-    return checks()
-        .excuseIf(
-            cluster.rollback.hasHappened()
-                ? cut || failure.kind() == Failure.Kind.ROLLED_BACK
-                : cut && cluster.fileAt(LostAndFound.PATH).isPresent(),
-            Excuse.FAILED_BY_RESTORE);
+    Matcher truncated = TRUNCATED_OUTPUT.matcher(failure.message());
+    boolean cut = truncated.find() && LostAndFound.hasCutOf(cluster, truncated.group(1));
+    boolean shorter = cluster.rollback.hasHappened() && failure.kind() == Failure.Kind.ROLLED_BACK;
+    return checks().excuseIf(cut || shorter, Excuse.FAILED_BY_RESTORE);
   }
 
   private void hit(CoverageProbe probe) {

@@ -24,6 +24,8 @@ import io.oncefs.ops.gateway.stream.StreamFile;
 import io.oncefs.ops.gateway.stream.StreamReads;
 import io.oncefs.ops.gateway.stream.Streams;
 import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.FairQueue;
 import io.oncefs.runtime.FairShares;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.Threads;
@@ -70,6 +72,8 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
   private final ExpiringStreams expiring;
   private final Callers callers;
   private final FairShares workerShares;
+  private final EventLoop turnLoop;
+  private final FairQueue workerTurns;
 
   public StreamHandler(
       GatewaySettings settings,
@@ -86,6 +90,9 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
     this.access = new AccessControl(callers, audit, host.clock());
     this.workerShares =
         new FairShares(host.clock(), Long.MAX_VALUE, CONNECTIONS_MAX - LIVE_READERS_MAX);
+    this.turnLoop = host.newLoop("stream-turns");
+    this.workerTurns =
+        new FairQueue(host.clock(), turnLoop, registry.counter("gateway.requests-delayed")::inc);
     this.streams = new Streams(host.clock());
     this.creation = new StreamCreation(streams, root, host.entropy());
     this.appends = new StreamAppends(streams, host);
@@ -127,9 +134,22 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
           if (!exchange.user.equals(FairShares.NO_USER)) {
             admit(exchange);
           }
-          exchange.dispatch(() -> route(exchange));
+          dispatchInTurn(exchange);
         });
     return true;
+  }
+
+  /** Passes a request to the workers. Live reads and unknown callers do not wait for a turn. */
+  private void dispatchInTurn(Exchange exchange) {
+    workerTurns.submit(
+        exchange.admitted ? exchange.user : FairShares.NO_USER,
+        0,
+        ticket -> {
+          Request.addCompletionListener(
+              exchange.http,
+              failure -> ticket.finish(failure == null && exchange.response.getStatus() < 400));
+          exchange.dispatch(() -> route(exchange));
+        });
   }
 
   private void route(Exchange exchange) throws IOException {
@@ -257,6 +277,7 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
 
   @Override
   protected void doStop() throws Exception {
+    turnLoop.close();
     workers.shutdownNow();
     super.doStop();
   }

@@ -99,6 +99,9 @@ public final class FairQueue {
   private long intervalStartNanos;
   private long servedCost;
 
+  /** When a request last arrived or finished. */
+  private long activeNanos;
+
   /** Whether a request has waited in this interval. */
   private boolean delayed;
 
@@ -111,6 +114,7 @@ public final class FairQueue {
     this.loop = loop;
     this.onDelay = onDelay;
     this.intervalStartNanos = clock.nanos();
+    this.activeNanos = intervalStartNanos;
   }
 
   /** Starts a request now, or later on the loop. No lock is held while {@code start} runs. */
@@ -151,11 +155,12 @@ public final class FairQueue {
 
   private Account charge(String user, long cost) {
     long now = clock.nanos();
-    if (now - intervalStartNanos > IDLE_NANOS) {
-      // Nothing has been measured for so long that the share is out of date.
+    if (now - activeNanos > IDLE_NANOS) {
+      // Nothing has happened for so long that the share is out of date.
       controller.open();
       beginInterval(now);
     }
+    activeNanos = now;
     Account account = accounts.computeIfAbsent(user, name -> new Account());
     account.unfinished += cost;
     account.peak = Math.max(account.peak, account.unfinished);
@@ -178,6 +183,7 @@ public final class FairQueue {
     account.inService -= shareUsed;
     account.unfinished -= cost;
     account.finishedNanos = now;
+    activeNanos = now;
     // An interval lasts for at least one whole request, so that it shows the effect of its share.
     if (now - intervalStartNanos >= INTERVAL_NANOS && startNanos - intervalStartNanos >= 0) {
       controller.onInterval(summarizeInterval(now));

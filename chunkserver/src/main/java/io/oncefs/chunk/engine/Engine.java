@@ -88,7 +88,7 @@ public final class Engine {
     } else if (request instanceof Inspect inspect) {
       readers.inspect(inspect, answer);
     } else {
-      shares.request(shardOf(request.chunk()), request, user, answer);
+      shares.request(shardOf(request.chunk())::request, request, user, answer);
     }
   }
 

@@ -7,35 +7,37 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 /** Receives a chunkserver's metrics. It must be thread-safe. */
 public interface EngineMeter extends CoreMeter {
   /** Counts nothing. */
-  EngineMeter NONE =
-      new EngineMeter() {
-        @Override
-        public void unitDurable(int changes, long bytes, long nanos) {}
+  EngineMeter NONE = new Silent();
 
-        @Override
-        public void appendAnswered(long nanos) {}
+  /** Ignores everything. A subclass can observe single events. */
+  class Silent implements EngineMeter {
+    @Override
+    public void unitDurable(int changes, long bytes, long nanos) {}
 
-        @Override
-        public void served(long bytes) {}
+    @Override
+    public void appendAnswered(long nanos) {}
 
-        @Override
-        public void requestDelayed() {}
+    @Override
+    public void served(long bytes) {}
 
-        @Override
-        public void batchCommitted(int records, long bytes, long queuedNanos, long votedNanos) {}
+    @Override
+    public void requestDelayed() {}
 
-        @Override
-        public void duplicate() {}
+    @Override
+    public void batchCommitted(int records, long bytes, long queuedNanos, long votedNanos) {}
 
-        @Override
-        public void refused(Refused.Code code) {}
+    @Override
+    public void duplicate() {}
 
-        @Override
-        public void writerEvicted() {}
+    @Override
+    public void refused(Refused.Code code) {}
 
-        @Override
-        public void sealRequested(SealReason reason) {}
-      };
+    @Override
+    public void writerEvicted() {}
+
+    @Override
+    public void sealRequested(SealReason reason) {}
+  }
 
   /** Records a group commit. */
   void unitDurable(int changes, long bytes, long nanos);

@@ -18,6 +18,11 @@ import java.util.stream.Stream;
  * vote would seal their chunk. Thread-safe.
  */
 final class WriteShares {
+  /** The shard of a request. */
+  interface Target {
+    void request(ChunkRequest request, String user, Consumer<ChunkReply> answer);
+  }
+
   private final FairQueue queue;
   private final PrepareLabels labels;
 
@@ -36,7 +41,7 @@ final class WriteShares {
   }
 
   /** Passes a request to its shard, now or after a delay, or refuses it. */
-  void request(Shard shard, ChunkRequest request, String user, Consumer<ChunkReply> answer) {
+  void request(Target shard, ChunkRequest request, String user, Consumer<ChunkReply> answer) {
     ChunkRequest.Lane lane = request.lane();
     // A caller who is a user cannot name another one.
     String charged =
@@ -53,7 +58,8 @@ final class WriteShares {
     }
   }
 
-  private void submit(Shard shard, ChunkRequest request, String user, Consumer<ChunkReply> answer) {
+  private void submit(
+      Target shard, ChunkRequest request, String user, Consumer<ChunkReply> answer) {
     long bytes = Inbox.bytesOf(request);
     if (!waiting.tryAcquire(user, bytes)) {
       answer.accept(Inbox.OVERLOADED);

@@ -126,7 +126,7 @@ public final class SampleMessages {
   }
 
   private static ChunkRequest prepare(io.oncefs.protocol.PrepareContent content) {
-    return new ChunkRequest.Prepare(CHUNK, POSITION, content, content.after(POSITION), 11);
+    return new ChunkRequest.Prepare(CHUNK, POSITION, content, content.after(POSITION), 11, "alice");
   }
 
   /**

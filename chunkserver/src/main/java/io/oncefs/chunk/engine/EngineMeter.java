@@ -7,32 +7,37 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 /** Receives a chunkserver's metrics. It must be thread-safe. */
 public interface EngineMeter extends CoreMeter {
   /** Counts nothing. */
-  EngineMeter NONE =
-      new EngineMeter() {
-        @Override
-        public void unitDurable(int changes, long bytes, long nanos) {}
+  EngineMeter NONE = new Silent();
 
-        @Override
-        public void appendAnswered(long nanos) {}
+  /** Ignores everything. A subclass can observe single events. */
+  class Silent implements EngineMeter {
+    @Override
+    public void unitDurable(int changes, long bytes, long nanos) {}
 
-        @Override
-        public void served(long bytes) {}
+    @Override
+    public void appendAnswered(long nanos) {}
 
-        @Override
-        public void batchCommitted(int records, long bytes, long queuedNanos, long votedNanos) {}
+    @Override
+    public void served(long bytes) {}
 
-        @Override
-        public void duplicate() {}
+    @Override
+    public void requestDelayed() {}
 
-        @Override
-        public void refused(Refused.Code code) {}
+    @Override
+    public void batchCommitted(int records, long bytes, long queuedNanos, long votedNanos) {}
 
-        @Override
-        public void writerEvicted() {}
+    @Override
+    public void duplicate() {}
 
-        @Override
-        public void sealRequested(SealReason reason) {}
-      };
+    @Override
+    public void refused(Refused.Code code) {}
+
+    @Override
+    public void writerEvicted() {}
+
+    @Override
+    public void sealRequested(SealReason reason) {}
+  }
 
   /** Records a group commit. */
   void unitDurable(int changes, long bytes, long nanos);
@@ -42,4 +47,7 @@ public interface EngineMeter extends CoreMeter {
 
   /** Records the bytes of a read. */
   void served(long bytes);
+
+  /** Counts a request that waits because its user has a full share in service. */
+  void requestDelayed();
 }

@@ -6,9 +6,9 @@ import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.operations.SourceKeys;
+import io.oncefs.master.core.requests.Requests;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.TierIndex;
@@ -17,19 +17,12 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange;
-import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
-import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.security.User;
 import io.oncefs.protocol.tier.Tier;
 import io.oncefs.runtime.Entropy;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,69 +33,67 @@ import org.slf4j.LoggerFactory;
  * remove a key, and logs every change that has removed one.
  *
  * <p>From feature level 10 on, a copy gets its key in the log entry that makes it. At level 9,
- * masters of version 0.3.0 may apply the same entries, so this class sets the copy's policy with a
- * second entry, before the client gets its answer.
+ * masters of version 0.3.0 may apply the same entries, and give a copy no policy. So this class
+ * refuses a copy that would need one.
  */
 final class KeyProtection {
   private static final Logger LOG = LoggerFactory.getLogger(KeyProtection.class);
 
-  private static final int RECENT_COPIES_MAX = 10_000;
-  private static final Policy REPLICATED = new Policy(Tier.REPLICATED, 0);
-
   private final Proposer proposer;
   private final TableViews views;
-  private final Entropy entropy;
 
-  /** The policies that this master has given to copies at level 9, the oldest first. */
-  private final Map<FileId, Policy> recentCopies = new LinkedHashMap<>();
-
-  KeyProtection(Proposer proposer, TableViews views, Entropy entropy) {
+  KeyProtection(Proposer proposer, TableViews views, Entropy unused) {
     this.proposer = proposer;
     this.views = views;
-    this.entropy = entropy;
   }
 
-  /** Proposes a client's command, and then does what its result requires. */
+  /** Proposes a client's command, and logs a warning if it has removed a key. */
   void propose(Command command, Consumer<ProposalResult> answer) {
-    if (!(command instanceof Command.Change logged) || !proposer.isLeader()) {
-      proposer.propose(command, answer);
-      return;
-    }
-    MasterRequest.Change change = logged.change();
-    Policy source =
-        SourceKeys.copies(change)
-            ? views
-                .read(
-                    rows ->
-                        Optional.ofNullable(
-                            needsSecondEntry(rows)
-                                    && new SourceKeys(rows).mayPassOn(change, logged.user())
-                                ? new SourceKeys(rows).of(change, logged.user())
-                                : null))
-                .orElse(null)
-            : null;
     proposer.propose(
         command,
         outcome -> {
-          Runnable done = () -> answer.accept(outcome);
-          if (!(outcome instanceof ProposalResult.Applied applied
-              && applied.result() instanceof Result.Entry entry)) {
-            done.run();
-          } else if (!entry.lostKey().isEmpty()) {
+          if (command instanceof Command.Change logged
+              && outcome instanceof ProposalResult.Applied applied
+              && applied.result() instanceof Result.Entry entry
+              && !entry.lostKey().isEmpty()) {
             announce(logged, entry);
-            done.run();
-          } else if (applied.repeated()) {
-            // The result may be that of another change, so it proves no permission for this one.
-            done.run();
-          } else if (source != null) {
-            keepKey(entry.status().file(), source, done);
-          } else if (change instanceof MasterRequest.Rename
-              || change instanceof FileChange.ReplaceIf) {
-            preferKeyOfPlace(entry.status(), done);
-          } else {
-            done.run();
           }
+          answer.accept(outcome);
         });
+  }
+
+  /**
+   * Returns the refusal of a copy that would lose its key, or null. Call it before each proposal.
+   *
+   * <p>The code is not {@code UPGRADE_REQUIRED}, {@code INVALID} or {@code LIMIT}. After those,
+   * {@code cp} of version 0.3.0 writes the bytes again, without the key.
+   */
+  @Nullable Failed refusalToCopy(Command command) {
+    if (!(command instanceof Command.Change logged)
+        || !SourceKeys.copies(logged.change())
+        || !proposer.isLeader()) {
+      return null;
+    }
+    String key = views.read(rows -> keyLostByCopy(rows, logged));
+    return key.isEmpty()
+        ? null
+        : new Failed(
+            Failed.Code.PRECONDITION_FAILED,
+            "the source is encrypted with the key "
+                + key
+                + ", which a copy in a place without a key cannot keep below feature level 10;"
+                + " upgrade all servers and run `oncefs feature-level raise`, or first give the"
+                + " target's directory a policy with a key",
+            -1);
+  }
+
+  /** The retry of a change that was applied must get that change's result. */
+  private static String keyLostByCopy(RowSource rows, Command.Change copy) {
+    return Counters.level(rows) == FeatureLevel.V9
+            && new TierIndex(rows).hasTiers()
+            && !Requests.isRemembered(rows, copy.change().request())
+        ? new SourceKeys(rows).keyMissingAtTarget(copy.change(), copy.user())
+        : "";
   }
 
   /**
@@ -155,74 +146,6 @@ final class KeyProtection {
             ? "changed its policy"
             : command.change() instanceof FileChange.Concat
                 ? "moved encrypted bytes into it"
-                : "moved it");
-  }
-
-  private static boolean needsSecondEntry(RowSource rows) {
-    return Counters.level(rows) == FeatureLevel.V9 && new TierIndex(rows).hasTiers();
-  }
-
-  private void keepKey(FileId copy, Policy source, Runnable done) {
-    Optional<FileChange.SetPolicy> needed =
-        views.read(
-            rows -> {
-              FileTree tree = new FileTree(rows);
-              String path = tree.pathOf(copy);
-              return path == null
-                  ? Optional.empty()
-                  : Optional.ofNullable(new SourceKeys(rows).neededBy(tree.existing(copy), source))
-                      .map(policy -> setPolicy(path, policy));
-            });
-    needed.map(FileChange.SetPolicy::policy).ifPresent(policy -> recentCopies.put(copy, policy));
-    if (recentCopies.size() > RECENT_COPIES_MAX) {
-      recentCopies.remove(recentCopies.keySet().iterator().next());
-    }
-    needed.ifPresentOrElse(change -> proposePolicy(change, done), done);
-  }
-
-  /** A copy stays replicated if its source's key or tier can no longer be used. */
-  private void proposePolicy(FileChange.SetPolicy change, Runnable done) {
-    proposer.propose(
-        new Command.Change(change),
-        outcome -> {
-          Result result =
-              outcome instanceof ProposalResult.Applied applied ? applied.result() : null;
-          if (result instanceof Result.Refused refused
-              && refused.code() == MasterReply.Failed.Code.INVALID
-              && !REPLICATED.equals(change.policy())) {
-            proposePolicy(setPolicy(change.path(), REPLICATED), done);
-            return;
-          } else if (!(result instanceof Result.Entry)) {
-            LOG.warn(
-                "the copy {} may lack its key; check its policy, and run `oncefs feature-level"
-                    + " raise`",
-                Printable.of(change.path()));
-          }
-          done.run();
-        });
-  }
-
-  /** The gateway makes a copy outside its bucket, whose own key must apply after the move. */
-  private void preferKeyOfPlace(FileStatus moved, Runnable done) {
-    Policy given = recentCopies.remove(moved.file());
-    if (given != null && views.read(rows -> hidesKeyOfPlace(rows, moved, given))) {
-      proposePolicy(setPolicy(moved.path(), null), done);
-    } else {
-      done.run();
-    }
-  }
-
-  private static boolean hidesKeyOfPlace(RowSource rows, FileStatus moved, Policy given) {
-    FileTree tree = new FileTree(rows);
-    return moved.path().equals(tree.pathOf(moved.file()))
-        && given.equals(rows.rows(NamespaceTables.POLICIES).get(moved.file()))
-        && new PropertyIndex(rows)
-                .encryptingPolicy(
-                    tree.existing(Objects.requireNonNull(tree.existing(moved.file()).parent())))
-            != null;
-  }
-
-  private FileChange.SetPolicy setPolicy(String path, @Nullable Policy policy) {
-    return new FileChange.SetPolicy(new RequestId(entropy.nextId(), 1), path, policy);
+                : SourceKeys.copies(command.change()) ? "copied or restored it" : "moved it");
   }
 }

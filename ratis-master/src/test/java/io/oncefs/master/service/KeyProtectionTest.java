@@ -3,6 +3,7 @@ package io.oncefs.master.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -12,8 +13,13 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,6 +32,7 @@ class KeyProtectionTest {
   private static final Policy RED = new Policy("3+2", 7, false, "red");
   private static final Policy BLUE = new Policy("3+2", 9, false, "blue");
   private static final Policy PLAIN_WITH_RED = new Policy("3+2", 5, false, "red");
+  private static final Policy OWN = new Policy("3+2", 11, false, "red");
   private static final Policy REPLICATED = new Policy(Tier.REPLICATED, 0);
 
   private MasterCluster cluster;
@@ -85,10 +92,9 @@ class KeyProtectionTest {
         .policy();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V9", "V10"})
-  void aCopyKeepsItsKeyUnlessItsPlaceHasOne(FeatureLevel level) {
-    start(level);
+  @Test
+  void aCopyKeepsItsKeyUnlessItsPlaceHasOne() {
+    start(FeatureLevel.V10);
     List.of("/copy", "/plain/copy", "/blue/copy").forEach(this::copyTo);
     cluster.create("/plain/whole");
     change(
@@ -100,10 +106,9 @@ class KeyProtectionTest {
     assertEquals(PLAIN_WITH_RED, policyOf("/plain/whole"));
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V9", "V10"})
-  void aStagedCopyTakesTheKeyOfItsFinalPlaceOrKeepsItsOwn(FeatureLevel level) {
-    start(level);
+  @Test
+  void aStagedCopyTakesTheKeyOfItsFinalPlaceOrKeepsItsOwn() {
+    start(FeatureLevel.V10);
     for (String each : List.of("/blue/object", "/plain/object")) {
       copyTo("/staged");
       assertEquals("", move("/staged", each));
@@ -134,27 +139,26 @@ class KeyProtectionTest {
     assertEquals(RED, policyOf("/blue/copy"));
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V9", "V10"})
-  void aFileThatWasDeletedAtLevelNineComesBackWithItsKey(FeatureLevel level) {
+  @Test
+  void aFileThatWasDeletedAtLevelNineComesBackWithItsKey() {
     start(FeatureLevel.V9);
     cluster.create("/blue/inner/f");
     delete("/blue/inner/f");
     delete("/blue/inner");
-    raiseTo(level);
+    assertCopyRefused(id -> new MasterRequest.Undelete(id, "/blue/inner/f", "/back"));
+    raiseTo(FeatureLevel.V10);
     change(id -> new MasterRequest.Undelete(id, "/blue/inner/f", "/back"));
 
     assertEquals(BLUE, policyOf("/back"));
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V9", "V10"})
-  void aCopyOfAFileWithADestroyedKeyIsNotUploadedInClearText(FeatureLevel level) {
-    start(level);
+  @Test
+  void aCopyOfAFileWithADestroyedKeyIsNotUploadedInClearText() {
+    start(FeatureLevel.V10);
     changeKey(TierChange.ChangeKey.Action.DESTROY, "red");
     copyTo("/plain/copy");
 
-    assertEquals(level == FeatureLevel.V9 ? REPLICATED : PLAIN_WITH_RED, policyOf("/plain/copy"));
+    assertEquals(PLAIN_WITH_RED, policyOf("/plain/copy"));
   }
 
   /** Masters of version 0.3.0 remember no lost key for a retry. */
@@ -227,5 +231,121 @@ class KeyProtectionTest {
     copyTo("/plain/copy");
     move("/first", "/plain/copy");
     assertEquals(PLAIN, policyOf("/plain/copy"));
+  }
+
+  private void assertCopyRefused(Function<RequestId, MasterRequest.Change> copy) {
+    MasterReply.Failed failed =
+        cluster.ask(1, copy.apply(cluster.freshRequest()), MasterReply.Failed.class);
+    assertEquals(MasterReply.Failed.Code.PRECONDITION_FAILED, failed.code());
+    assertTrue(failed.message().contains("`oncefs feature-level raise`"), failed.message());
+  }
+
+  @Test
+  void atLevelNineACopyIsRefusedUntilItsPlaceHasAKey() {
+    start(FeatureLevel.V9);
+    assertCopyRefused(id -> new FileChange.Clone(id, "/plain/copy", "/plain/red/f"));
+    assertCopyRefused(id -> new FileChange.Concat(id, "/first", List.of("/plain/red/f"), false));
+
+    change(id -> new FileChange.SetPolicy(id, "/plain", BLUE));
+    copyTo("/plain/copy");
+    assertEquals(BLUE, policyOf("/plain/copy"));
+  }
+
+  @Test
+  void atLevelNineACopyOfAFileWithADestroyedKeyIsRefused() {
+    start(FeatureLevel.V9);
+    changeKey(TierChange.ChangeKey.Action.DESTROY, "red");
+    assertCopyRefused(id -> new FileChange.Clone(id, "/plain/copy", "/plain/red/f"));
+  }
+
+  @Test
+  void theRetryOfAnAppliedCopyIsNotRefused() {
+    start(FeatureLevel.V9);
+    FileChange.Clone copy = new FileChange.Clone(cluster.freshRequest(), "/copy", "/first");
+    MasterReply.Status first = cluster.ask(1, copy, MasterReply.Status.class);
+    delete("/copy");
+    change(id -> new FileChange.SetPolicy(id, "/first", RED));
+
+    assertEquals(first, cluster.ask(1, copy));
+  }
+
+  @Test
+  void aUserWithoutPermissionLearnsNothingAboutTheKey() {
+    start(FeatureLevel.V9);
+    change(id -> new FileChange.SetPermission(id, "/plain/red", "alice", "alice", 0b111_000_000));
+    List<MasterReply> replies = new ArrayList<>();
+    cluster
+        .nodes
+        .get(0)
+        .handle(
+            CallContext.of(
+                "bob", CallContext.Role.CLIENT, List.of(), CallContext.Method.CERTIFICATE),
+            new FileChange.Clone(cluster.freshRequest(), "/copy", "/plain/red/f"),
+            replies::add);
+    cluster.runUntil(() -> !replies.isEmpty());
+
+    assertEquals(
+        MasterReply.Failed.Code.PERMISSION_DENIED, ((MasterReply.Failed) replies.get(0)).code());
+  }
+
+  @Test
+  void aCopyThatRacesWithTheRemovalOfItsTargetsKeySaysSo() {
+    start(FeatureLevel.V9);
+    cluster.send(1, new FileChange.SetPolicy(cluster.freshRequest(), "/blue", PLAIN));
+
+    assertEquals("red", change(id -> new FileChange.Clone(id, "/blue/copy", "/plain/red/f")));
+  }
+
+  /** Level 10 is the model. Each seed tries the same copy at both levels. */
+  @Test
+  void levelNineRefusesExactlyTheCopiesThatNeedAPolicyOfTheirOwn() {
+    Set<Class<?>> refusedKinds = new HashSet<>();
+    for (int seed = 0; seed < 150; seed++) {
+      start(FeatureLevel.V10);
+      MasterRequest.Change copy = prepareCopy(new SplittableRandom(seed));
+      MasterReply expected = cluster.ask(1, copy);
+      Policy kept = expected instanceof MasterReply.Status ? policyOf("/to/f") : null;
+      // A copy without a policy of its own has the key of its place, or none.
+      boolean needsPolicy =
+          kept != null
+              && !kept.key().isEmpty()
+              && !kept.equals(policyOf("/to"))
+              && !(copy instanceof MasterRequest.Undelete && kept.equals(OWN));
+
+      start(FeatureLevel.V9);
+      MasterRequest.Change same = prepareCopy(new SplittableRandom(seed));
+      if (needsPolicy) {
+        assertCopyRefused(id -> same);
+        refusedKinds.add(same.getClass());
+      } else if (expected instanceof MasterReply.Status status) {
+        assertEquals(status.lostKey(), change(id -> same), "seed " + seed);
+        assertEquals(kept, policyOf("/to/f"), "seed " + seed);
+      } else {
+        assertEquals(expected, cluster.ask(1, same), "seed " + seed);
+      }
+    }
+    assertEquals(3, refusedKinds.size());
+  }
+
+  private MasterRequest.Change prepareCopy(SplittableRandom random) {
+    List<Policy> policies = Arrays.asList(null, PLAIN, REPLICATED, RED, RED, BLUE);
+    directory("/from", policies.get(random.nextInt(policies.size())));
+    cluster.create("/from/f");
+    Policy own = Arrays.asList(null, null, PLAIN, OWN).get(random.nextInt(4));
+    change(id -> new FileChange.SetPolicy(id, "/from/f", own));
+    if (random.nextInt(8) > 0) {
+      directory("/to", policies.get(random.nextInt(policies.size())));
+    }
+    if (random.nextBoolean()) {
+      cluster.create("/to/f");
+    }
+    return switch (random.nextInt(3)) {
+      case 0 -> new FileChange.Clone(cluster.freshRequest(), "/to/f", "/from/f");
+      case 1 -> new FileChange.Concat(cluster.freshRequest(), "/to/f", List.of("/from/f"), false);
+      default -> {
+        delete("/from/f");
+        yield new MasterRequest.Undelete(cluster.freshRequest(), "/from/f", "/to/f");
+      }
+    };
   }
 }

@@ -153,6 +153,43 @@ class StoredSitesIT {
         () -> assertEquals(lines(1, 20), text(fs, "/copy/log")));
   }
 
+  @Test
+  void copiesThatWouldLoseTheirKeyWaitForTheRaise() throws Exception {
+    OnceFs fs = closeLater(plain.connect());
+    String config = "--config=" + work.resolve("oncefs/local/oncefs.conf");
+    run("key", "create", "red", config);
+    Files.writeString(
+        work.resolve("oncefs/local/tier-credentials"),
+        "[own]\naws_access_key_id=a\naws_secret_access_key=a\n");
+    run("tier", "set", "own", "s3://bucket/own", "--endpoint=http://127.0.0.1:" + S3_PORT, config);
+    for (String each : List.of("/bucket/object", "/streams/orders")) {
+      run("policy", "set", each, "--tier=own", "--after=3650d", "--key=red", config);
+    }
+    HttpRequest copy = put(BUCKET + "copy", "x-amz-copy-source", "/bucket/object");
+    HttpRequest fork = put(STREAMS + "fork", "Stream-Forked-From", "/streams/orders");
+
+    for (HttpRequest each : List.of(copy, fork)) {
+      HttpResponse<String> refused = http.send(each, BodyHandlers.ofString());
+      assertEquals(each.equals(copy) ? 400 : 409, refused.statusCode(), refused.body());
+      assertTrue(refused.body().contains("feature-level raise"), refused.body());
+    }
+    CommandResult refused = CommandResult.run("cp", "/bucket/object", "/copy", config);
+    assertTrue(
+        refused.exit() != 0 && refused.toString().contains("feature-level raise"),
+        refused.toString());
+
+    run("feature-level", "raise", config);
+    assertEquals(200, http.send(copy, BodyHandlers.discarding()).statusCode());
+    assertEquals("red", fs.storagePolicy("/bucket/copy").orElseThrow().policy().key());
+  }
+
+  private static HttpRequest put(String url, String... headers) {
+    return HttpRequest.newBuilder(URI.create(url))
+        .headers(headers)
+        .PUT(BodyPublishers.noBody())
+        .build();
+  }
+
   private static void assertFiles(OnceFs fs) throws IOException {
     assertEquals(lines(1, 2_000), text(fs, "/data/numbers"));
     assertEquals(lines(1, 20_000), text(fs, "/data/large"));

@@ -9,6 +9,7 @@ import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.Trash;
 import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.TokenRow;
@@ -74,7 +75,7 @@ final class ChangeAccess {
     simple(ReplaceIf.class, (c, check) -> check.remove(c.source()).remove(c.path()));
     simple(Delete.class, (c, check) -> check.delete(c.path(), c.recursive()));
     simple(DeleteIf.class, (c, check) -> check.delete(c.path(), c.recursive()));
-    rule(Undelete.class, ChangeAccess::undelete);
+    rule(Undelete.class, (c, check, namespace) -> undelete(c, check, namespace.tables()::table));
     rule(Expunge.class, ChangeAccess::expunge);
     simple(Touch.class, (c, check) -> check.access(c.path(), WRITE));
     simple(Truncate.class, (c, check) -> check.access(c.path(), WRITE));
@@ -84,7 +85,7 @@ final class ChangeAccess {
     simple(SetAttributes.class, ChangeAccess::setAttributes);
     simple(FileChange.UpdateAttributes.class, ChangeAccess::setAttributes);
     simple(Concat.class, ChangeAccess::concat);
-    simple(Clone.class, (c, check) -> check.access(c.source(), READ).create(c.path()));
+    simple(Clone.class, ChangeAccess::cloneFile);
     simple(CreateSnapshot.class, (c, check) -> check.own(c.source()).create(c.path()));
     simple(DeleteSnapshot.class, (c, check) -> check.own(c.path()).remove(c.path()));
     rule(SetRetention.class, ChangeAccess::setRetention);
@@ -140,6 +141,23 @@ final class ChangeAccess {
     return check.refusal();
   }
 
+  /** Whether the user may make a change that {@linkplain SourceKeys#copies copies}. */
+  static boolean permitsCopy(Change change, User user, RowSource rows) {
+    AccessCheck check = new AccessCheck(rows, user);
+    if (change instanceof Clone clone) {
+      cloneFile(clone, check);
+    } else if (change instanceof Concat concat) {
+      concat(concat, check);
+    } else {
+      undelete((Undelete) change, check, rows);
+    }
+    return user.superuser() || check.refusal() == null;
+  }
+
+  private static void cloneFile(Clone change, AccessCheck check) {
+    check.access(change.source(), READ).create(change.path());
+  }
+
   private static void rename(Rename change, AccessCheck check) {
     check.remove(change.from()).create(change.to());
     if (change.replace()) {
@@ -164,10 +182,9 @@ final class ChangeAccess {
     }
   }
 
-  private static void undelete(Undelete change, AccessCheck check, Namespace namespace) {
+  private static void undelete(Undelete change, AccessCheck check, RowSource rows) {
     check.create(change.to());
-    Trash.Deletion latest =
-        UndeleteOperation.find(change.path(), check.user(), namespace.tables()::table);
+    Trash.Deletion latest = UndeleteOperation.find(change.path(), check.user(), rows);
     if (latest != null) {
       controls(latest.key().number(), check);
     }

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>From feature level 10 on, the target of a clone, a concat or an undelete has a key if its
  *       source had one. If its place has none, it gets a storage policy of its own. Snapshots,
  *       mirrors and the tiering then treat that policy like any other.
+ *   <li>At level 9, the leader refuses a copy that would need such a policy. If a concurrent change
+ *       has outdated that check, the copy's result names the lost key.
  *   <li>Clients make a copy under a temporary name, and then move it. So a move of a copy decides
  *       again whether it needs a policy of its own.
  *   <li>A concat onto a file that has other bytes, another owner or its own policy counts as a
@@ -73,7 +75,8 @@ final class KeyGuard {
     Policy source = keys.of(change, context.user());
     if (source == null) {
       return application.get();
-    } else if (!keys.mayPassOn(change, context.user())) {
+    } else if (!context.counters().supports(FeatureLevel.V10)
+        || !keys.mayPassOn(change, context.user())) {
       return reportLoss(source, application.get());
     }
     boolean isCopy =
@@ -83,7 +86,7 @@ final class KeyGuard {
                     .map(each -> context.walk(each).found())
                     .anyMatch(each -> each != null && keepsKey(each.id())));
     Result result = application.get();
-    if (!context.counters().supports(FeatureLevel.V10) || !(result instanceof Result.Entry entry)) {
+    if (!(result instanceof Result.Entry entry)) {
       return result;
     }
     FileRow target = rowOf(entry);

@@ -6,6 +6,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.log.codec.RowCodecs;
@@ -75,6 +76,11 @@ public final class Requests {
   public @Nullable Result find(RequestId request) {
     RequestRow row = byId.get(request);
     return row == null ? null : row.result();
+  }
+
+  /** Whether the tables hold the result of a request. */
+  public static boolean isRemembered(RowSource rows, RequestId request) {
+    return rows.rows(BY_ID).get(request) != null;
   }
 
   /** Remembers a result, and purges some expired ones. */

@@ -375,7 +375,7 @@ public final class ObjectStore {
   }
 
   /** Clones this version of a file; null if it was replaced or cut meanwhile. */
-  private @Nullable FileInfo cloneOf(FileInfo source, String staged) throws OnceFsException {
+  private @Nullable FileInfo cloneOf(FileInfo source, String staged) throws IOException {
     try {
       FileInfo copy = fs.clone(source.path(), staged);
       if (caller.secure()) {
@@ -386,6 +386,12 @@ public final class ObjectStore {
         return null;
       }
       return copy.length() > source.length() ? fs.truncate(staged, source.length()) : copy;
+    } catch (PreconditionFailed wouldLoseKey) {
+      // The clone is made outside the bucket, so a key on the target would not help.
+      throw new S3Error(
+          Code.InvalidRequest,
+          "The source is encrypted, and a copy keeps its key only from feature level 10 on. Upgrade"
+              + " all servers, and run `oncefs feature-level raise`.");
     } catch (NotFound sourceOrStaging) {
       fs.mkdirs(staging.directory());
       return null;

@@ -2,6 +2,7 @@ package io.oncefs.ops.gateway.stream;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.PreconditionFailed;
 import io.oncefs.common.Limits;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,7 +38,12 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
     StreamFile.Span forked = end(from);
     StreamOffset end = forked.start();
     OnceFs fs = from.fs();
-    FileInfo clone = fs.clone(source, path);
+    FileInfo clone;
+    try {
+      clone = fs.clone(source, path);
+    } catch (PreconditionFailed wouldLoseKey) {
+      throw StreamError.conflict(String.valueOf(wouldLoseKey.getMessage()));
+    }
     // The clone was made by path, and after the offset was checked.
     if (fs.channel(source).info().id() != from.info().id()
         || from.channel().range(end.truncations()).unchangedLength() < end.position()

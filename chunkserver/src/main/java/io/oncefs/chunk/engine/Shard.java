@@ -220,7 +220,7 @@ public final class Shard implements Committer.Outcome {
     while (!effects.isEmpty()) {
       for (Effect each : effects.take()) {
         if (each instanceof Effect.Persist persist) {
-          persist.changes().forEach(pendingWrite.unit()::add);
+          persist.changes().forEach(this::stage);
           persist
               .then()
               .forEach(then -> pendingWrite.onceDurable().add(new PendingEffect(slot, then)));
@@ -231,6 +231,14 @@ public final class Shard implements Committer.Outcome {
           readyEffects.add(new PendingEffect(slot, each));
         }
       }
+    }
+  }
+
+  /** Adds a change to the pending write. An append that must wait is announced to the store. */
+  private void stage(Change change) {
+    pendingWrite.unit().add(change);
+    if (storing != null && change instanceof Change.Append append) {
+      store.announce(append);
     }
   }
 

@@ -69,6 +69,19 @@ public interface ChunkStore extends AutoCloseable {
    */
   void commit(WriteUnit unit) throws StoreFull, StoreFailed;
 
+  /**
+   * Announces an append that the caller expects to commit later, so that the store can write its
+   * payload while an earlier unit is being synced. The default implementation does nothing.
+   *
+   * <p>This is only a hint. It must not block, and changes nothing that a read or a restart can
+   * see. A store reports a failure of such a write from a later {@link #commit}.
+   *
+   * <p>The caller announces the appends of one chunk in order, possibly while another thread
+   * commits that chunk. It may leave out any append, and may never commit one that it has
+   * announced.
+   */
+  default void announce(Change.Append append) {}
+
   /** Returns the state of a replica, or null if the store has none for the chunk. */
   @Nullable StoredReplica replica(ChunkId chunk) throws ReadFailed, StoreDamaged;
 

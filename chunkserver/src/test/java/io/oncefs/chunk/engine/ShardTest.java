@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.oncefs.chunk.ManualLoop;
 import io.oncefs.chunk.core.CoreFixture;
+import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
@@ -121,6 +122,7 @@ class ShardTest {
   private final ChunkStore store = StoreInterceptor.beforeCalls(memoryDisk.open(), this::onCall);
   private boolean unreadable;
   private int recordScans;
+  private final List<Position> announced = new ArrayList<>();
   private final List<Sent> sent = new ArrayList<>();
 
   private record Sent(ChunkRequest request, CallListener<ChunkReply> listener) {}
@@ -130,6 +132,9 @@ class ShardTest {
   private final Shard shard = shard();
 
   private void onCall(String call, Object argument) throws StoreDamaged {
+    if (call.equals("announce")) {
+      announced.add(((Change.Append) argument).before());
+    }
     recordScans += call.equals("records") ? 1 : 0;
     if (unreadable && call.equals("replica")) {
       throw new StoreDamaged((ChunkId) argument, 0, "its state cannot be read", null);
@@ -374,5 +379,20 @@ class ShardTest {
     runAll();
     assertInstanceOf(ChunkReply.Vote.class, second.get(0));
     assertInstanceOf(ChunkReply.Vote.class, third.get(0));
+  }
+
+  @Test
+  void announcesABatchThatWaitsForTheDiskAndVotesOnlyAfterItsCommit() {
+    ask(prepare(Position.ZERO, FIRST, 0));
+    runAll();
+    ask(prepare(AFTER_FIRST, batch(1), 0));
+    Position second = batch(1).after(AFTER_FIRST);
+    List<ChunkReply> replies = ask(prepare(second, batch(2), 0));
+    loop.runAll();
+
+    assertEquals(List.of(second), announced);
+    assertEquals(List.of(), replies);
+    runAll();
+    assertInstanceOf(ChunkReply.Vote.class, replies.get(0));
   }
 }

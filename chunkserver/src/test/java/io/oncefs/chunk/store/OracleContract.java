@@ -29,6 +29,25 @@ interface OracleContract extends StoreRig {
     assertSame(oracle, store());
   }
 
+  /** Each unit is announced before the previous one is committed, and some before a crash. */
+  @ParameterizedTest
+  @ValueSource(longs = {7, 8, 9})
+  default void announcementsChangeNothingThatCanBeRead(long seed) throws Exception {
+    ChunkStore oracle = new MemoryDisk(CLUSTER, STORE).open();
+    RandomHistory history = new RandomHistory(seed, oracle);
+    WriteUnit unit = history.next();
+    for (int step = 0; step < STEPS; step++) {
+      oracle.commit(unit);
+      WriteUnit following = history.next();
+      StoreRig.announce(store(), following);
+      store().commit(unit);
+      if (step % 20 == 19) {
+        assertSame(oracle, step % 40 == 19 ? store() : crash());
+      }
+      unit = following;
+    }
+  }
+
   private static void assertSame(ChunkStore oracle, ChunkStore store) throws StoreException {
     List<StoredReplica> expected = new ArrayList<>();
     List<StoredReplica> actual = new ArrayList<>();

@@ -42,6 +42,15 @@ public interface StoreRig {
     store().commit(unit(changes));
   }
 
+  /** Announces all appends of a unit. */
+  static void announce(ChunkStore store, WriteUnit unit) {
+    for (Change each : unit.changes()) {
+      if (each instanceof Change.Append append) {
+        store.announce(append);
+      }
+    }
+  }
+
   static WriteUnit unit(Change... changes) {
     WriteUnit unit = new WriteUnit();
     Arrays.stream(changes).forEach(unit::add);

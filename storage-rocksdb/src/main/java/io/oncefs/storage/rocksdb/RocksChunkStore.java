@@ -44,6 +44,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -65,6 +66,7 @@ final class RocksChunkStore implements ChunkStore {
   private final ChunkReader bytes;
   private final SpaceReclaimer reclaimer;
   private final PayloadFlusher flusher;
+  private final BulkWriter bulkWriter;
   private final StoreStatistics statistics;
   private final ScratchPool scratches = new ScratchPool();
   private final CloseGate gate = new CloseGate();
@@ -77,7 +79,8 @@ final class RocksChunkStore implements ChunkStore {
       DiskSpace space,
       ChunkFiles files,
       WriteBuffer buffer,
-      DatabaseOptions options)
+      DatabaseOptions options,
+      Executor earlyWrites)
       throws ReadFailed, StoreDamaged {
     this.opened = opened;
     this.files = files;
@@ -92,6 +95,7 @@ final class RocksChunkStore implements ChunkStore {
     this.reclaimer = new SpaceReclaimer(database, opened.commits(), space, commitLock.writeLock());
     this.flusher =
         new PayloadFlusher(opened, files, space, states, extentCache, buffer, scratches, gate);
+    this.bulkWriter = new BulkWriter(files, space, opened.commits(), scratches, gate, earlyWrites);
     this.statistics = new StoreStatistics(database, opened.commits(), files);
   }
 
@@ -137,6 +141,11 @@ final class RocksChunkStore implements ChunkStore {
     }
   }
 
+  @Override
+  public void announce(Change.Append append) {
+    bulkWriter.announce(append);
+  }
+
   private UnitPlan plan(WriteUnit unit) throws StoreFailed {
     try {
       return UnitPlan.of(unit, states);
@@ -165,28 +174,29 @@ final class RocksChunkStore implements ChunkStore {
       throws StoreFull, StoreFailed {
     Scratch scratch = scratches.take();
     try {
-      // The space for buffered payload was claimed when it arrived.
-      long bulkBytes = bulk.payloadBytes();
-      flusher.addBuffered(bulk);
       RowBatch batch = database.newBatch();
       UnitEncoder encoder = new UnitEncoder(database, batch, bulk, scratch);
       encoder.encode(unit, plan);
-      encoder.place(files);
       if (batch.count() == 0) {
         return;
       }
-      long bytes = encoder.bytes();
+      bulkWriter.beforeCommit(plan, bulk);
       if (unit.needsSpace()) {
-        space.claim(bytes, bulkBytes);
+        bulkWriter.claim(encoder.bytes(), bulk);
       } else {
         space.ensureReserved();
       }
-      files.write(bulk);
+      // Buffered payload was claimed and counted when it arrived.
+      long bulkBytes = bulk.payloadBytes();
+      flusher.addBuffered(bulk);
+      bulkWriter.write(bulk, encoder, scratch);
+      long bytes = encoder.bytes();
       opened
           .commits()
           .commit(batch, encoder.journalRecord(), () -> encoder.bufferSmallPayload(buffer));
       cutFiles(unit, plan);
       flusher.committed(unit, plan, bulk);
+      bulkWriter.committed(plan);
       statistics.committed(bytes + bulkBytes);
     } catch (StoreFull | StoreFailed nothingWritten) {
       throw nothingWritten;

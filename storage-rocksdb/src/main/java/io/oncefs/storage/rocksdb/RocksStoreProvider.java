@@ -7,6 +7,7 @@ import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.DataDirectory;
 import io.oncefs.common.StoreId;
+import io.oncefs.runtime.real.DaemonPool;
 import io.oncefs.storage.rocksdb.buffer.WriteBuffer;
 import io.oncefs.storage.rocksdb.database.Database;
 import io.oncefs.storage.rocksdb.database.DatabaseOptions;
@@ -25,6 +26,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.rocksdb.RocksDBException;
 
 /** Provides RocksDB stores under the name {@code rocksdb}. */
@@ -88,6 +90,11 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
 
   @Override
   public ChunkStore open(Path directory, StoreSettings settings) throws StoreUnusable {
+    return open(directory, settings, DaemonPool.of("store-early", 1));
+  }
+
+  ChunkStore open(Path directory, StoreSettings settings, Executor earlyWrites)
+      throws StoreUnusable {
     OpenedDatabase opened = OpenedDatabase.open(directory, settings);
     try {
       DatabaseOptions options = new DatabaseOptions(settings.memoryBytes());
@@ -95,7 +102,7 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
       WriteBuffer buffer = new WriteBuffer(options.payloadBufferBytes());
       DiskSpace space = new DiskSpace(opened, files, buffer, directory, settings, options);
       space.enableCompaction();
-      return new RocksChunkStore(opened, space, files, buffer, options);
+      return new RocksChunkStore(opened, space, files, buffer, options, earlyWrites);
     } catch (IOException refused) {
       opened.close();
       throw new StoreUnusable(

@@ -12,7 +12,6 @@ import io.oncefs.protocol.FirstBatch;
 import io.oncefs.storage.rocksdb.buffer.WriteBuffer;
 import io.oncefs.storage.rocksdb.database.Database;
 import io.oncefs.storage.rocksdb.extent.BulkPayload;
-import io.oncefs.storage.rocksdb.extent.ChunkFiles;
 import io.oncefs.storage.rocksdb.extent.Extent;
 import io.oncefs.storage.rocksdb.format.BatchRow;
 import io.oncefs.storage.rocksdb.format.ColumnFamily;
@@ -24,7 +23,6 @@ import io.oncefs.storage.rocksdb.format.RowBatch;
 import io.oncefs.storage.rocksdb.format.Scratch;
 import io.oncefs.storage.rocksdb.format.StateRow;
 import io.oncefs.storage.rocksdb.format.WriterTableRow;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -112,16 +110,12 @@ final class UnitEncoder {
     }
   }
 
-  /** Adds the extent rows for the payload that goes to chunk files. */
-  void place(ChunkFiles files) throws IOException {
-    for (ChunkId chunk : bulk.chunks()) {
-      long position = files.end(chunk);
-      for (PayloadPart each : bulk.partsOf(chunk)) {
-        Extent extent = Extent.of(chunk, each.offset(), each.payload(), position, scratch);
-        byte[] place = Keys.place(chunk, each.offset());
-        batch.put(ColumnFamily.BULK, place, extent.row(place));
-        position = extent.end();
-      }
+  /** Adds the rows for a chunk's bulk payload, given the extent of each part. */
+  void place(ChunkId chunk, List<Extent> extents) {
+    List<PayloadPart> parts = bulk.partsOf(chunk);
+    for (int i = 0; i < parts.size(); i++) {
+      byte[] place = Keys.place(chunk, parts.get(i).offset());
+      batch.put(ColumnFamily.BULK, place, extents.get(i).row(place));
     }
   }
 

@@ -98,8 +98,12 @@ class KilledProcessTest {
   public static void main(String[] arguments) throws Exception {
     ChunkStore store = new RocksStoreProvider().open(Path.of(arguments[0]), StoreRig.SETTINGS);
     List<ChunkScript> scripts = scripts(Long.parseLong(arguments[1]));
+    WriteUnit unit = unit(scripts, 0);
     for (int i = 0; i < 10_000; i++) {
-      store.commit(unit(scripts, i));
+      WriteUnit following = unit(scripts, i + 1);
+      StoreRig.announce(store, following);
+      store.commit(unit);
+      unit = following;
       System.out.println(i + 1);
       System.out.flush();
     }
@@ -116,7 +120,9 @@ class KilledProcessTest {
   private static WriteUnit unit(List<ChunkScript> scripts, int number) {
     WriteUnit unit = new WriteUnit();
     for (ChunkScript each : scripts) {
-      Change change = number == 0 ? each.create() : each.append(1_000, number % 7 * 10_000);
+      // The batches of one chunk are large enough to be written early.
+      int bytes = each.equals(scripts.get(0)) ? 300_000 : 1_000;
+      Change change = number == 0 ? each.create() : each.append(bytes, number % 7 * 10_000);
       unit.add(change);
     }
     return unit;

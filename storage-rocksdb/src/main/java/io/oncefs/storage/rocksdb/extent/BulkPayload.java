@@ -110,6 +110,10 @@ public final class BulkPayload {
     return bytes;
   }
 
+  public long payloadBytes(ChunkId chunk) {
+    return bytesOf(partsOf(chunk));
+  }
+
   private static long bytesOf(List<PayloadPart> parts) {
     long bytes = 0;
     for (PayloadPart each : parts) {

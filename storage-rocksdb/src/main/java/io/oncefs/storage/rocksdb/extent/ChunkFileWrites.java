@@ -69,6 +69,11 @@ public final class ChunkFileWrites implements AutoCloseable {
     return written;
   }
 
+  /** Makes {@link #sync} cover the name of a file that an earlier, unsynced write has created. */
+  void includeDirectory() {
+    anyNew = true;
+  }
+
   /** Makes all writes durable. */
   public void sync() throws IOException {
     for (FileChannel each : written) {

@@ -7,6 +7,8 @@ import io.oncefs.storage.rocksdb.disk.OpenFileCache;
 import io.oncefs.storage.rocksdb.disk.PageCache;
 import io.oncefs.storage.rocksdb.disk.StagingBufferPool;
 import io.oncefs.storage.rocksdb.disk.StoreProperties;
+import io.oncefs.storage.rocksdb.format.PayloadPart;
+import io.oncefs.storage.rocksdb.format.Scratch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -111,19 +114,9 @@ public final class ChunkFiles implements AutoCloseable {
     return (count + DirectFile.BLOCK_BYTES - 1) / DirectFile.BLOCK_BYTES * DirectFile.BLOCK_BYTES;
   }
 
-  /** Writes each chunk's parts contiguously from its file's {@link #end}, and syncs them. */
-  public void write(BulkPayload bulk) throws IOException {
-    if (bulk.chunks().isEmpty()) {
-      return;
-    }
-    try (ChunkFileWrites writes = begin()) {
-      for (ChunkId chunk : bulk.chunks()) {
-        List<ByteBuffer> payloads =
-            bulk.partsOf(chunk).stream().map(each -> each.payload().buffer()).toList();
-        bytes.addAndGet(writes.append(path(chunk), payloads));
-      }
-      writes.sync();
-    }
+  /** Whether writes bypass the page cache. */
+  public boolean isDirect() {
+    return direct;
   }
 
   /** Starts a group of writes that are synced together. */
@@ -137,6 +130,21 @@ public final class ChunkFiles implements AutoCloseable {
     Extent extent = Extent.ofPieces(end(chunk), run.checksums());
     bytes.addAndGet(writes.append(path(chunk), run.blocks()));
     return extent;
+  }
+
+  /** Appends parts contiguously to the chunk's file, without syncing it. Returns their extents. */
+  List<Extent> append(
+      ChunkFileWrites writes, ChunkId chunk, List<PayloadPart> parts, Scratch scratch)
+      throws IOException {
+    List<Extent> extents = new ArrayList<>();
+    long position = end(chunk);
+    for (PayloadPart each : parts) {
+      extents.add(Extent.of(chunk, each.offset(), each.payload(), position, scratch));
+      position += each.payload().length();
+    }
+    bytes.addAndGet(
+        writes.append(path(chunk), parts.stream().map(each -> each.payload().buffer()).toList()));
+    return extents;
   }
 
   /**

@@ -101,6 +101,11 @@ final class WatchedStore implements ChunkStore {
   }
 
   @Override
+  public void announce(Change.Append append) {
+    store.announce(append);
+  }
+
+  @Override
   public StoreId store() {
     return store.store();
   }

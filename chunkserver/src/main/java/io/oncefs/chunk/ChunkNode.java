@@ -138,7 +138,7 @@ public final class ChunkNode implements ChunkService {
     this.control = host.newLoop("control");
     this.clock = host.clock();
     this.lease = new Lease(clock);
-    this.pushes = new PushHandler(store.store(), clock, control, calls);
+    this.pushes = new PushHandler(store.store(), clock, control, calls, settings.engine());
     this.leader = new LeaderClient(control, masters, settings.masters());
     this.chunkIdBound = new ChunkIdBound(leader);
     this.registration = new Registration(control, leader, store, membership);

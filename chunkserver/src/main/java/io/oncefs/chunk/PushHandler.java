@@ -1,6 +1,7 @@
 package io.oncefs.chunk;
 
 import io.oncefs.chunk.PushBuffer.Key;
+import io.oncefs.chunk.engine.EngineSettings;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.common.Slices;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Serves the requests about pushed parts, so that a primary sees only whole rounds. Thread-safe.
  */
 final class PushHandler {
-  private static final long BYTES_MAX = 8L * Limits.PUSHED_BYTES_MAX;
+
   private static final long FORWARD_TIMEOUT_NANOS = 4_000_000_000L;
   private static final long SWEEP_NANOS = 1_000_000_000L;
   private static final Refused MISSING =
@@ -41,11 +42,15 @@ final class PushHandler {
   private final PushBuffer buffer;
   private final AtomicBoolean sweepScheduled = new AtomicBoolean();
 
-  PushHandler(StoreId self, Clock clock, EventLoop loop, ChunkCalls calls) {
+  PushHandler(StoreId self, Clock clock, EventLoop loop, ChunkCalls calls, EngineSettings queues) {
     this.self = self;
     this.loop = loop;
     this.calls = calls;
-    this.buffer = new PushBuffer(clock, BYTES_MAX);
+    // The queues are divided among the disks of a process. One transaction always fits.
+    long bytesMin =
+        Limits.PUSHED_BYTES_MAX + (long) Limits.TRANSACTION_PARTS_MAX * PushBuffer.COST_MIN;
+    this.buffer =
+        new PushBuffer(clock, Math.max(bytesMin, queues.queueBytes() / 2 * queues.shards()));
   }
 
   ChunkReply push(CallContext caller, ChunkRequest.PushPart push) {

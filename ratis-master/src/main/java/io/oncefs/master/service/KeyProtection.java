@@ -22,7 +22,6 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.security.User;
 import io.oncefs.protocol.tier.Tier;
-import io.oncefs.runtime.Entropy;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +41,7 @@ final class KeyProtection {
   private final Proposer proposer;
   private final TableViews views;
 
-  KeyProtection(Proposer proposer, TableViews views, Entropy unused) {
+  KeyProtection(Proposer proposer, TableViews views) {
     this.proposer = proposer;
     this.views = views;
   }

@@ -175,7 +175,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
             levels,
             rounds,
             new SmallFileWriter(proposer, loop, views, leader, calls, replies),
-            new KeyProtection(proposer, views, host.entropy()),
+            new KeyProtection(proposer, views),
             settings.defaults(),
             replies);
     this.servers =

@@ -13,6 +13,7 @@ import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.http.view.ChunkserverView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -152,7 +153,11 @@ public class TestCluster implements BeforeAllCallback, AfterAllCallback {
   /** Returns the sum of the counts and gauges whose names match, over all servers and disks. */
   public long sum(String pattern) {
     return servers.servers().stream()
-        .flatMap(each -> each.metricsByDisk().values().stream())
+        .flatMap(
+            each ->
+                each instanceof ChunkserverView server
+                    ? server.metricsByDisk().values().stream()
+                    : Stream.of(List.of(each.metrics())))
         .flatMap(List::stream)
         .flatMap(each -> each.getMetrics().entrySet().stream())
         .filter(each -> each.getKey().matches(pattern))

@@ -165,7 +165,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
             proposer,
             replies);
     RoundCoordinator rounds =
-        new RoundCoordinator(new Round.Context(proposer, loop, views, leader, calls, replies));
+        new RoundCoordinator(
+            new Round.Context(proposer, loop, views, leader, calls, replies), clock);
     this.changes =
         new NamespaceChangeHandler(
             proposer,

@@ -1,6 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
 import io.oncefs.master.model.command.RoundVote;
 import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.ChunkRequest;
@@ -12,9 +13,12 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.security.User;
+import io.oncefs.runtime.Clock;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -38,12 +42,20 @@ final class RoundCoordinator {
 
   private static final long NOTIFY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private static final long LINGER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final Round.Context context;
   private final RoundQueue queue = new RoundQueue();
+  private final Clock clock;
+
+  /** The ended rounds that still hold their files, by each of those files. */
+  private final Map<FileId, Linger> lingering = new HashMap<>();
+
   private long bytes;
   private boolean startScheduled;
 
-  RoundCoordinator(Round.Context context) {
+  RoundCoordinator(Round.Context context, Clock clock) {
+    this.clock = clock;
     this.context = context;
   }
 
@@ -73,6 +85,12 @@ final class RoundCoordinator {
         counted.accept(SmallCommit.MUST_STAGE);
       } else {
         queue.add(commit);
+        commit.written().stream()
+            .map(each -> lingering.get(each.target()))
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList()
+            .forEach(Linger::onArrival);
         scheduleStart();
       }
     }
@@ -96,19 +114,29 @@ final class RoundCoordinator {
   private Set<ChunkId> startRounds() {
     Set<ChunkId> prepared = new HashSet<>();
     for (List<SmallCommit> members : queue.takeRounds()) {
+      long startNanos = clock.nanos();
       Round round =
           new Round(
               context,
               members,
-              committed -> context.loop().execute(() -> onEnded(members, committed)));
+              committed ->
+                  context
+                      .loop()
+                      .execute(() -> onEnded(members, committed, clock.nanos() - startNanos)));
       round.start();
       prepared.addAll(round.preparedChunks());
     }
     return prepared;
   }
 
-  private void onEnded(List<SmallCommit> members, Map<RoundVote, Destination> committed) {
-    queue.release(members);
+  private void onEnded(
+      List<SmallCommit> members, Map<RoundVote, Destination> committed, long tookNanos) {
+    if (!committed.isEmpty() && queue.couldGrow(members)) {
+      new Linger(members).start(Math.min(tookNanos / 2, LINGER_NANOS_MAX));
+    } else {
+      queue.release(members);
+    }
+
     // A prepare also carries the last commit, so those primaries need no other message.
     Set<ChunkId> prepared = startRounds();
     committed.forEach(
@@ -136,5 +164,41 @@ final class RoundCoordinator {
     return REQUEST_BYTES
         + ((CommitSmallTransaction) request)
             .parts().stream().mapToLong(each -> PART_BYTES + each.bytes().length()).sum();
+  }
+
+  /**
+   * Delays the next round on the files of an ended one, until as many requests have arrived as it
+   * has answered. Otherwise synchronous callers split into two groups that take turns. Ordinary
+   * appends do not wait for this.
+   */
+  private final class Linger {
+    private final List<SmallCommit> members;
+    private int missing;
+    private boolean ended;
+
+    Linger(List<SmallCommit> members) {
+      this.members = members;
+      this.missing = members.size();
+    }
+
+    void start(long nanosMax) {
+      members.forEach(each -> each.written().forEach(part -> lingering.put(part.target(), this)));
+      context.loop().after(nanosMax, this::end);
+    }
+
+    void onArrival() {
+      if (--missing == 0) {
+        end();
+      }
+    }
+
+    private void end() {
+      if (!ended) {
+        ended = true;
+        members.forEach(each -> each.written().forEach(part -> lingering.remove(part.target())));
+        queue.release(members);
+        scheduleStart();
+      }
+    }
   }
 }

@@ -92,6 +92,24 @@ final class RoundQueue {
     return sum;
   }
 
+  /**
+   * Whether several callers use the files of a round, and a round could hold twice its bytes.
+   * Pushed parts are too large to gain from sharing one.
+   */
+  boolean couldGrow(List<SmallCommit> round) {
+    Group group = new Group();
+    Map<FileId, Group> byFile = new HashMap<>();
+    round.forEach(each -> group.add(each, byFile));
+    return group.pushedBytes == 0
+        && round.size() <= MEMBERS_MAX / 2
+        && group.bytes.values().stream()
+            .allMatch(each -> each <= Limits.ROUND_BYTES_PER_FILE_MAX / 2)
+        && (round.size() > 1
+            || waiting.stream()
+                .flatMap(each -> each.written().stream())
+                .anyMatch(each -> byFile.containsKey(each.target())));
+  }
+
   /** Frees the files of a round that has ended. */
   void release(List<SmallCommit> round) {
     for (SmallCommit each : round) {

@@ -8,6 +8,7 @@ import io.oncefs.common.Slice;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -155,8 +156,9 @@ public final class ConsumerSession {
       return pollInput(poll)
           .thenApply(
               records -> {
-                pollSize.onPolled(
-                    records.stream().mapToLong(each -> each.value().length() + 1L).sum());
+                long bytes = records.stream().mapToLong(each -> each.value().length() + 1L).sum();
+                pollSize.onPolled(bytes);
+                Objects.requireNonNull(reader).readAhead(bytes);
                 return core.onPolled(records, now());
               });
     } else if (effect instanceof ConsumerEffect.Verify verify) {

@@ -22,6 +22,7 @@ public final class InputReader {
   private final InputContext context;
   private final InputSet inputs;
   private final long originNanos;
+  private final NextReads reads = new NextReads();
 
   /** The reader of each readable file, which belongs to the file's last measurement. */
   private final Map<Position.Key, FileReadSession> readers = new HashMap<>();
@@ -100,6 +101,13 @@ public final class InputReader {
     return drive(() -> poll.next(now())).thenApply(done -> result.deliveries());
   }
 
+  /** Starts to read about this many further bytes, if one file alone has a backlog. */
+  void readAhead(long bytes) {
+    if (inputs.readableFiles() == 1) {
+      reads.extendTo(Math.min(bytes, PollSize.BYTES_MAX));
+    }
+  }
+
   /** Moves past the records of the files that are due, without waiting. */
   public CompletableFuture<List<Range>> plan(long bytesMax, long recordsMax) {
     PollResult result = new PollResult(bytesMax, recordsMax, false);
@@ -147,7 +155,7 @@ public final class InputReader {
       return lookUp(lookUp.probes());
     } else if (effect instanceof InputEffect.Read read) {
       return Steps.then(
-          requireNonNull(readers.get(read.file())).read(read.offset(), read.count(), read.length()),
+          reads.read(requireNonNull(readers.get(read.file())), read),
           bytes -> inputs.onBytes(read, bytes),
           failure -> inputs.onReadFailed(read, failure, now()));
     } else if (effect instanceof InputEffect.Wait wait) {

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.CommitResult;
 import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.FileSettings;
+import io.oncefs.client.InputRecord;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.QuotaExceeded;
@@ -34,6 +35,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -155,18 +159,26 @@ class OneRequestTransactionsTest {
 
   @Test
   void theDefaultPollGrowsAndItsCommitsAreNotStaged() throws Exception {
-    byte[] line = utf8("x".repeat(1_023) + "\n");
-    fs.append("/growing/in", utf8(("x".repeat(1_023) + "\n").repeat(8_000)));
+    IntFunction<String> line = number -> Integer.toString(1_000 + number).repeat(255) + "\n";
+    fs.append(
+        "/growing/in",
+        utf8(IntStream.range(0, 8_000).mapToObj(line).collect(Collectors.joining())));
     RecordConsumer consumer = fs.consumer("copy", "/growing/in");
     int commits = 0;
     for (int copied = 0; copied < 8_000; commits++) {
-      int records = consumer.poll(Duration.ofMinutes(1)).size();
-      for (int i = 0; i < 3 * records; i++) {
-        consumer.append("/growing/out", line);
+      for (InputRecord each : consumer.poll(Duration.ofMinutes(1))) {
+        consumer.append("/growing/out", utf8((each.text() + "\n").repeat(3)));
+        copied++;
       }
       assertTrue(consumer.commit());
-      copied += records;
     }
+    assertArrayEquals(
+        utf8(
+            IntStream.range(0, 24_000)
+                .map(i -> i / 3)
+                .mapToObj(line)
+                .collect(Collectors.joining())),
+        read(fs, "/growing/out"));
     assertTrue(commits <= 12, "commits: " + commits);
     assertChunks(1, "/growing");
   }

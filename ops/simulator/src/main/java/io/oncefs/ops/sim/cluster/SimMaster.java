@@ -1,5 +1,6 @@
 package io.oncefs.ops.sim.cluster;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import io.oncefs.master.archive.ArchiveStatus;
@@ -15,6 +16,7 @@ import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.memory.MemoryTables;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.runtime.FaultHandler;
 import java.util.LinkedHashMap;
@@ -39,6 +41,14 @@ public final class SimMaster extends SimNode {
     super(cluster.network, "m" + number + ":1", clockRate, faults);
     this.cluster = cluster;
     this.id = new NodeId("m" + number);
+    metrics.register(
+        "master.requests-delayed",
+        new Counter() {
+          @Override
+          public void inc() {
+            cluster.coverage().counts().hit(CoverageProbe.FLOOD_CHANGE_DELAYED);
+          }
+        });
   }
 
   public TableStore tables() {

@@ -18,6 +18,7 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.rpc.ChunkService;
@@ -207,7 +208,12 @@ public final class SimServer extends SimNode {
             new SimFragments(cluster, address),
             shard -> committer,
             settings(),
-            EngineMeter.NONE,
+            new EngineMeter.Silent() {
+              @Override
+              public void requestDelayed() {
+                cluster.coverage().counts().hit(CoverageProbe.FLOOD_APPEND_DELAYED);
+              }
+            },
             reason -> faults.fatal(address + " was refused", new IllegalStateException(reason)));
     tables = node.tables();
     tableMemoryTaken = 0;

@@ -195,6 +195,8 @@ public enum CoverageProbe {
   CONSUMER_AHEAD_OF_COPY("a consumer had read bytes that a promoted copy lacks"),
   // Only the flood reaches the branches from here on.
   FLOOD_APPEND_REFUSED("a chunkserver refused an append beyond its user's share"),
+  FLOOD_APPEND_DELAYED("a chunkserver delayed a heavy user's request"),
+  FLOOD_CHANGE_DELAYED("a master delayed a heavy user's request"),
   FLOOD_CHANGE_REFUSED("a master refused a change beyond its user's share");
 
   private static final NavigableMap<CoverageProbe, Feature> FIRST_OF_FEATURE =

@@ -24,12 +24,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Two users append to one file and change its directory. One sends each request more often than a
  * queue has places. The other must never be refused for overload, and no record may be lost or
  * doubled.
+ *
+ * <p>Some attempts are surges: both users send without a pause while the servers are slow, for long
+ * enough that the servers delay the flooder.
  */
 public final class FloodWorkload extends ActorWorkload {
   static final String DIRECTORY = "/flood";
@@ -37,6 +41,12 @@ public final class FloodWorkload extends ActorWorkload {
   private static final String PATH = DIRECTORY + "/log";
   private static final int ATTEMPTS_MAX = 12;
   private static final int COPIES = SimCluster.SMALL_QUEUE_REQUESTS + 32;
+
+  /** Enough to count as a heavy user, and too few to be refused. */
+  private static final int SURGE_COPIES = 24;
+
+  private static final long SURGE_NANOS = 1_500_000_000L;
+  private static final int SURGE_SLOWNESS = 100;
   private static final int FLOODER = -1;
   private static final int QUIET = -2;
   private static final int OPEN_TO_ALL = Integer.parseInt("777", 8);
@@ -44,6 +54,7 @@ public final class FloodWorkload extends ActorWorkload {
   final Set<String> acknowledged = new TreeSet<>();
 
   private int records;
+  private long surgeEndNanos;
   private @Nullable FileId file;
   private @Nullable Sender quiet;
 
@@ -53,6 +64,16 @@ public final class FloodWorkload extends ActorWorkload {
 
   FileId file() {
     return Objects.requireNonNull(file);
+  }
+
+  void beginSurge(boolean appends) {
+    surgeEndNanos = cluster.scheduler.nowNanos() + SURGE_NANOS;
+    (appends ? cluster.servers : cluster.masters)
+        .forEach(each -> each.slow(SURGE_SLOWNESS, SURGE_NANOS));
+  }
+
+  boolean isSurging() {
+    return cluster.scheduler.nowNanos() < surgeEndNanos;
   }
 
   String nextRecord() {
@@ -84,21 +105,38 @@ public final class FloodWorkload extends ActorWorkload {
   }
 
   private ChunkCalls repeatAppends(ChunkCalls calls) {
-    return (to, request, timeoutNanos, listener) -> {
-      calls.call(to, request, timeoutNanos, listener);
-      for (int i = 0; i < COPIES && request instanceof ChunkRequest.Append; i++) {
-        calls.call(to, request, timeoutNanos, counting(CoverageProbe.FLOOD_APPEND_REFUSED));
-      }
-    };
+    return (to, request, timeoutNanos, listener) ->
+        repeat(
+            request instanceof ChunkRequest.Append,
+            listener,
+            CoverageProbe.FLOOD_APPEND_REFUSED,
+            each -> calls.call(to, request, timeoutNanos, each));
   }
 
   private MasterCalls repeatChanges(MasterCalls calls) {
-    return (address, request, timeoutNanos, listener) -> {
-      calls.call(address, request, timeoutNanos, listener);
-      for (int i = 0; i < COPIES && request instanceof MasterRequest.Change; i++) {
-        calls.call(address, request, timeoutNanos, counting(CoverageProbe.FLOOD_CHANGE_REFUSED));
-      }
-    };
+    return (address, request, timeoutNanos, listener) ->
+        repeat(
+            request instanceof MasterRequest.Change,
+            listener,
+            CoverageProbe.FLOOD_CHANGE_REFUSED,
+            each -> calls.call(address, request, timeoutNanos, each));
+  }
+
+  /** In a surge, the client awaits the last copy, which is the one that a server delays. */
+  private <R> void repeat(
+      boolean floods,
+      CallListener<R> listener,
+      CoverageProbe refused,
+      Consumer<CallListener<R>> send) {
+    if (!floods) {
+      send.accept(listener);
+      return;
+    }
+    int copies = isSurging() ? SURGE_COPIES : COPIES;
+    int awaited = isSurging() ? copies : 0;
+    for (int i = 0; i <= copies; i++) {
+      send.accept(i == awaited ? listener : counting(refused));
+    }
   }
 
   private <R> CallListener<R> counting(CoverageProbe probe) {

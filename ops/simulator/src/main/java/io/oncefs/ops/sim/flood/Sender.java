@@ -18,6 +18,8 @@ final class Sender extends Actor {
   /** The quiet user's request follows the flood within this time. */
   private static final long DELAY_NANOS_MAX = 2_000_000;
 
+  private static final int ATTEMPTS_PER_SURGE = 12;
+
   private final FloodWorkload workload;
   private final SimClient client;
   private final @Nullable Sender quiet;
@@ -54,10 +56,25 @@ final class Sender extends Actor {
     } else {
       workload.attempted();
       boolean appends = random.nextBoolean();
-      workload.cluster.scheduler.after(
-          random.nextLong(DELAY_NANOS_MAX), () -> quiet.accompany(appends));
-      send(appends, this::next);
+      if (random.nextInt(ATTEMPTS_PER_SURGE) == 0) {
+        workload.beginSurge(appends);
+      }
+      flood(quiet, appends);
     }
+  }
+
+  private void flood(Sender other, boolean appends) {
+    workload.cluster.scheduler.after(
+        random.nextLong(DELAY_NANOS_MAX), () -> other.accompany(appends));
+    send(
+        appends,
+        () -> {
+          if (workload.isSurging() && session().equals(writerSession)) {
+            flood(other, appends);
+          } else {
+            next();
+          }
+        });
   }
 
   private void accompany(boolean appends) {

@@ -261,7 +261,7 @@ class FairQueueTest {
     List<User> users = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       users.add(new User(server, "user" + i, 1 << random.nextInt(9), 1 << random.nextInt(19)));
-      server.nanosPerByte = 1 + random.nextInt(30);
+      server.nanosPerByte = 1L + random.nextInt(30);
       server.run(random.nextLong(3 * SECOND));
       users.forEach(each -> each.stopped |= random.nextInt(4) == 0);
     }

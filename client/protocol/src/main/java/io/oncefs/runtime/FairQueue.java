@@ -98,6 +98,7 @@ public final class FairQueue {
   private boolean timerSet;
   private long intervalStartNanos;
   private long servedCost;
+  private long refusedCost;
 
   /** When a request last arrived or finished. */
   private long activeNanos;
@@ -192,6 +193,8 @@ public final class FairQueue {
     if (served) {
       servedCost += cost;
       account.slow |= now - startNanos > TARGET_NANOS;
+    } else {
+      refusedCost += cost;
     }
     if (!drainScheduled && mayStartNext(account, now)) {
       drainScheduled = true;
@@ -211,12 +214,13 @@ public final class FairQueue {
         slow.getCount() == 0 ? 0 : slow.getMin(),
         slow.getCount() == 0 ? 0 : slow.getMax(),
         accounts.values().stream().mapToLong(Account::load).max().orElse(0),
-        delayed);
+        delayed && refusedCost <= servedCost);
   }
 
   private void beginInterval(long now) {
     intervalStartNanos = now;
     servedCost = 0;
+    refusedCost = 0;
     delayed = !backlogged.isEmpty();
     accounts
         .values()

@@ -52,7 +52,8 @@ final class ShareController {
    * @param lightestSlowLoad the least load of a user whose request missed the target; 0 if none did
    * @param heaviestSlowLoad the greatest such load
    * @param heaviestLoad the greatest load of any user
-   * @param delayed whether the share made a request wait
+   * @param delayed whether the share held useful work back. It did not if most requests were
+   *     refused, as the appends to a full chunk are.
    */
   record Interval(
       long nanos,

@@ -102,6 +102,7 @@ class FairQueueTest {
     long delayNanosMax;
     long pauseNanos;
     boolean stopped;
+    boolean refused;
     private final Server server;
     private final String name;
     private final int bytes;
@@ -132,7 +133,7 @@ class FairQueueTest {
                 new Write(
                     bytes,
                     () -> {
-                      ticket.finish(true);
+                      ticket.finish(!refused);
                       latencies.add(server.scheduler.nowNanos() - sentNanos);
                       server.scheduler.after(pauseNanos, this::send);
                     }));
@@ -271,5 +272,20 @@ class FairQueueTest {
     users.forEach(each -> assertEquals(each.submitted, each.served()));
     assertEquals(0, servers.delayNanosMax);
     assertTrue(server.delays > 0);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void refusedRequestsDoNotRaiseTheShare(long seed) {
+    Server server = Server.withFastSyncs(seed);
+    User flooder = new User(server, "flooder", 128, LARGE);
+    User quiet = new User(server, "quiet", 1, SMALL);
+    server.run(5 * SECOND);
+    quiet.latencies.clear();
+
+    flooder.refused = true;
+    server.run(2 * SECOND);
+
+    assertTrue(quiet.p99() < 20 * MILLISECOND, quiet.p99() + " ns");
   }
 }

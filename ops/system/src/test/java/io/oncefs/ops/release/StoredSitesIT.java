@@ -24,6 +24,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.client.RecordConsumer;
+import io.oncefs.client.StoragePolicy;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
@@ -87,7 +88,14 @@ class StoredSitesIT {
     String fixture = "../compat/fixtures/" + RELEASE + ".tar.gz";
     assertEquals(
         0, new ProcessBuilder("tar", "-xzf", fixture, "-C", work.toString()).start().waitFor());
-    plain = closeLater(TestCluster.start(new DeploymentHome(work.resolve("oncefs/local")), 1, 2));
+    Path home = work.resolve("oncefs/local");
+    Map<String, String> secrets =
+        Map.of(
+            "oncefs.chunkserver.key-file",
+            home.resolve("image-keys").toString(),
+            "oncefs.chunkserver.tier-credentials",
+            home.resolve("tier-credentials").toString());
+    plain = closeLater(TestCluster.start(new DeploymentHome(home), 1, 2, secrets));
     GatewaySettings settings =
         GatewaySettings.of(
             ConfigFactory.parseString("oncefs.gateway.address = \"127.0.0.1:" + S3_PORT + "\"")
@@ -163,7 +171,7 @@ class StoredSitesIT {
         "[own]\naws_access_key_id=a\naws_secret_access_key=a\n");
     run("tier", "set", "own", "s3://bucket/own", "--endpoint=http://127.0.0.1:" + S3_PORT, config);
     for (String each : List.of("/bucket/object", "/streams/orders")) {
-      run("policy", "set", each, "--tier=own", "--after=3650d", "--key=red", config);
+      fs.setStoragePolicy(each, new StoragePolicy("own", Duration.ofDays(3_650)).encrypted("red"));
     }
     HttpRequest copy = put(BUCKET + "copy", "x-amz-copy-source", "/bucket/object");
     HttpRequest fork = put(STREAMS + "fork", "Stream-Forked-From", "/streams/orders");

@@ -1,5 +1,6 @@
 package io.oncefs.master.core.transactions;
 
+import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.namespace.FileTree;
@@ -26,7 +27,10 @@ import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.security.User;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +38,22 @@ import org.jspecify.annotations.Nullable;
  * before the transaction joins a round, and every master asks again when it applies the commit.
  *
  * <p>A transaction that fails here is staged, and is then either committed or refused with the
- * exact cause.
+ * exact cause. The tables must not change while an instance is used.
  */
 public final class RoundCheck {
   private final RowSource rows;
   private final TransactionIndex index;
   private final FileTree tree;
+
+  /** The members of a round share their files, so each is examined once. */
+  private final Map<FileId, Optional<Target>> targets = new HashMap<>();
+
+  /**
+   * A writable file.
+   *
+   * @param limited whether a quota of bytes applies to it
+   */
+  private record Target(FileRow row, String path, boolean limited) {}
 
   public RoundCheck(RowSource rows) {
     this.rows = rows;
@@ -152,11 +166,13 @@ public final class RoundCheck {
   private boolean areWritable(List<RoundMember.Range> parts) {
     List<PropertyIndex.Charge> charges = new ArrayList<>();
     for (RoundMember.Range each : parts) {
-      if (TransactionParts.unlessWritable(tree, each.target()) != null
-          || !(each.path().isEmpty() || each.path().equals(tree.pathOf(each.target())))) {
+      Target found = targets.computeIfAbsent(each.target(), this::writable).orElse(null);
+      if (found == null || !(each.path().isEmpty() || each.path().equals(found.path()))) {
         return false;
+      } else if (!found.limited()) {
+        continue;
       }
-      FileRow target = tree.existing(each.target());
+      FileRow target = found.row();
       // The round opens a missing tail, which is charged by the time that the commit is checked.
       long tailBytes =
           target.openTail() || each.length() == 0 ? 0 : new TailCapacities(rows).next(target, 0);
@@ -164,6 +180,16 @@ public final class RoundCheck {
       charges.add(new PropertyIndex.Charge(directory, new Usage(0, tailBytes + each.length())));
     }
     return new PropertyIndex(rows).refusal(charges) == null;
+  }
+
+  private Optional<Target> writable(FileId file) {
+    if (TransactionParts.unlessWritable(tree, file) != null) {
+      return Optional.empty();
+    }
+    FileRow row = tree.existing(file);
+    return Optional.of(
+        new Target(
+            row, String.valueOf(tree.pathOf(file)), new TailCapacities(rows).isLimited(row)));
   }
 
   /** Returns the reason why its user may not commit a known transaction; otherwise null. */

@@ -5,6 +5,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +38,11 @@ public final class RecordConsumer {
 
   private final ConsumerSession session;
   private final SerialCalls calls;
-  private final Map<String, ByteArrayOutputStream> outputs = new LinkedHashMap<>();
+  private final Map<String, Output> outputs = new LinkedHashMap<>();
   private long outputBytes;
+
+  /** The bytes for each path in the last commit. The next one is probably similar. */
+  private final Map<String, Integer> lastSizes = new HashMap<>();
 
   /** Whether a commit has lost or failed, or was given up, and no poll has followed. */
   private boolean rolledBack;
@@ -104,8 +108,8 @@ public final class RecordConsumer {
     }
   }
 
-  private ByteArrayOutputStream output(String path) throws OnceFsException {
-    ByteArrayOutputStream output = outputs.get(path);
+  private Output output(String path) throws OnceFsException {
+    Output output = outputs.get(path);
     if (output != null) {
       return output;
     } else if (session.reads(TextChecks.path(path))) {
@@ -115,7 +119,7 @@ public final class RecordConsumer {
           "a consumer can append to at most " + OUTPUT_FILES_MAX + " files in one commit",
           OUTPUT_FILES_MAX);
     }
-    return outputs.computeIfAbsent(path, added -> new ByteArrayOutputStream());
+    return outputs.computeIfAbsent(path, added -> new Output(lastSizes.getOrDefault(path, 0)));
   }
 
   /**
@@ -134,7 +138,11 @@ public final class RecordConsumer {
    */
   public boolean commit() throws OnceFsException {
     Map<String, Slice> parts = new LinkedHashMap<>();
-    outputs.forEach((path, bytes) -> parts.put(path, Slice.of(bytes.toByteArray())));
+    outputs.forEach((path, bytes) -> parts.put(path, bytes.slice()));
+    lastSizes.clear();
+    if (outputBytes <= Limits.PUSHED_BYTES_MAX) {
+      parts.forEach((path, bytes) -> lastSizes.put(path, bytes.length()));
+    }
     discardOutputs();
     rolledBack = true;
     rolledBack = !calls.await(() -> session.commit(parts));
@@ -174,5 +182,16 @@ public final class RecordConsumer {
   private void discardOutputs() {
     outputs.clear();
     outputBytes = 0;
+  }
+
+  /** Collects the bytes for one file, and hands them over without a copy. */
+  private static final class Output extends ByteArrayOutputStream {
+    Output(int expectedBytes) {
+      super(expectedBytes + expectedBytes / 16);
+    }
+
+    Slice slice() {
+      return Slice.of(buf, 0, count);
+    }
   }
 }

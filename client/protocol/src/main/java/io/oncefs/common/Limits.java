@@ -162,7 +162,10 @@ public final class Limits {
   /** Unanswered calls on one stream, as its client counts them. */
   public static final int STREAM_CALLS_MAX = 65_536;
 
-  /** Bytes of the calls that wait to be sent on one stream while the server does not keep up. */
+  /**
+   * Bytes of the calls that wait to be sent on one stream while the server does not keep up. The
+   * last call may exceed it.
+   */
   public static final int STREAM_QUEUED_BYTES_MAX = 64 << 20;
 
   /**

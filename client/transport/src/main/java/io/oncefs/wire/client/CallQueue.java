@@ -33,10 +33,13 @@ final class CallQueue<M, R> {
     this.callsMax = callsMax;
   }
 
-  /** Adds a call, or returns false if there is no room for it. */
+  /**
+   * Adds a call, or returns false if the queue is full. The call's own size does not count, because
+   * smaller calls could otherwise keep a large one out forever.
+   */
   boolean offer(PendingCall<M, R> call) {
     long bytes = unsentBytes + call.bytes() + OVERHEAD_BYTES;
-    if (unanswered.size() >= callsMax || (hasUnsent() && bytes > Limits.STREAM_QUEUED_BYTES_MAX)) {
+    if (unanswered.size() >= callsMax || unsentBytes >= Limits.STREAM_QUEUED_BYTES_MAX) {
       return false;
     }
     if (isEmpty() || call.deadlineNanos() - nearestDeadlineNanos < 0) {

@@ -70,6 +70,9 @@ final class KeyProtection {
   @Nullable Failed refusalToCopy(Command command) {
     if (!(command instanceof Command.Change logged)
         || !SourceKeys.copies(logged.change())
+        // Only the gateway knows where its staged copy will end up, so it makes this check.
+        || (logged.change() instanceof FileChange.Clone clone
+            && clone.path().startsWith("/.s3/uploads/"))
         || !proposer.isLeader()) {
       return null;
     }
@@ -78,9 +81,9 @@ final class KeyProtection {
         ? null
         : new Failed(
             Failed.Code.PRECONDITION_FAILED,
-            "the source is encrypted with the key "
+            "the copy would lose the encryption key "
                 + key
-                + ", which a copy in a place without a key cannot keep below feature level 10;"
+                + ", because its target has no key and the feature level is below 10;"
                 + " upgrade all servers and run `oncefs feature-level raise`, or first give the"
                 + " target's directory a policy with a key",
             -1);
@@ -90,7 +93,7 @@ final class KeyProtection {
   private static String keyLostByCopy(RowSource rows, Command.Change copy) {
     return Counters.level(rows) == FeatureLevel.V9
             && new TierIndex(rows).hasTiers()
-            && !Requests.isRemembered(rows, copy.change().request())
+            && Requests.find(rows, copy.change().request()) == null
         ? new SourceKeys(rows).keyMissingAtTarget(copy.change(), copy.user())
         : "";
   }

@@ -11,6 +11,7 @@ import io.oncefs.client.SnapshotInfo;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.client.StoragePolicyInfo;
 import io.oncefs.client.UpgradeRequired;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,16 @@ public final class DecryptionCheck {
       }
     }
     return null;
+  }
+
+  /**
+   * Whether a clone that is then moved to the target would have no key. That happens only at level
+   * 9.
+   */
+  public boolean cloneLosesKey(String source, String target) throws OnceFsException {
+    return fs.featureLevel() == FeatureLevel.V9.number()
+        && (policyAt(parentOf(target)).key().isEmpty() || policyAt(target).key().isEmpty())
+        && isEncrypted(source);
   }
 
   private boolean isEncrypted(String file) throws OnceFsException {

@@ -186,6 +186,11 @@ class StoredSitesIT {
         refused.exit() != 0 && refused.toString().contains("feature-level raise"),
         refused.toString());
 
+    fs.mkdirs("/bucket/keyed");
+    fs.setStoragePolicy("/bucket/keyed", fs.storagePolicy("/bucket/object").orElseThrow().policy());
+    HttpRequest safe = put(BUCKET + "keyed/copy", "x-amz-copy-source", "/bucket/object");
+    assertEquals(200, http.send(safe, BodyHandlers.discarding()).statusCode());
+
     run("feature-level", "raise", config);
     assertEquals(200, http.send(copy, BodyHandlers.discarding()).statusCode());
     assertEquals("red", fs.storagePolicy("/bucket/copy").orElseThrow().policy().key());

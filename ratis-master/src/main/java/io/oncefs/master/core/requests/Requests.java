@@ -84,11 +84,6 @@ public final class Requests {
     return row == null ? null : row.result();
   }
 
-  /** Whether the tables hold the result of a request. */
-  public static boolean isRemembered(RowSource rows, RequestId request) {
-    return rows.rows(BY_ID).get(request) != null;
-  }
-
   /** Remembers a result, and purges some expired ones. */
   public void remember(RequestId request, Result result, long clusterTimeMillis) {
     long count = counters.get(Counter.REQUESTS) + 1;

@@ -18,6 +18,7 @@ import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadChannel;
 import io.oncefs.client.Trimmed;
 import io.oncefs.common.Limits;
+import io.oncefs.ops.encryption.DecryptionCheck;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.List;
@@ -320,6 +321,12 @@ public final class ObjectStore {
         }
         continue;
       }
+      if (new DecryptionCheck(fs).cloneLosesKey(from.path(), to.path())) {
+        throw new S3Error(
+            Code.InvalidRequest,
+            "The source is encrypted, and the target has no key. Give the target a key, or upgrade"
+                + " all servers and run `oncefs feature-level raise`.");
+      }
       String staged = staging.newPath();
       try {
         // Read before the clone, which checks that the path still leads to the same file.
@@ -386,12 +393,6 @@ public final class ObjectStore {
         return null;
       }
       return copy.length() > source.length() ? fs.truncate(staged, source.length()) : copy;
-    } catch (PreconditionFailed wouldLoseKey) {
-      // The clone is made outside the bucket, so a key on the target would not help.
-      throw new S3Error(
-          Code.InvalidRequest,
-          "The source is encrypted, and a copy keeps its key only from feature level 10 on. Upgrade"
-              + " all servers, and run `oncefs feature-level raise`.");
     } catch (NotFound sourceOrStaging) {
       fs.mkdirs(staging.directory());
       return null;

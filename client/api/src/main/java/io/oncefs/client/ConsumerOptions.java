@@ -82,8 +82,8 @@ public final class ConsumerOptions {
 
   /**
    * Sets how many bytes of input one poll returns, unless its only record is larger. The default is
-   * 192 KiB. From feature level 10 on, a {@link RecordConsumer} raises that default up to 4 MiB, as
-   * long as its commits have at most 4 MiB and 250 files.
+   * 192 KiB. From feature level 10 on, a {@link RecordConsumer} raises that default up to 4 MiB, if
+   * its previous commit suggests that the outputs will fit.
    *
    * @throws IllegalArgumentException unless it is from 1 to {@link #BYTES_MAX}
    */

@@ -45,7 +45,9 @@ final class PollSize {
             Math.min(
                 (double) BYTES_MAX / Math.max(1, outputBytes),
                 (double) FILES_WANTED / Math.max(1, files)));
-    bytes = (int) Math.max(bytesMin, Math.min(bytesMax, polled * factor));
+    // A filter that has let little through may give much more output for the next records.
+    boolean predictable = 4 * outputBytes >= polled;
+    bytes = !predictable ? bytesMin : (int) Math.max(bytesMin, Math.min(bytesMax, polled * factor));
     polled = 0;
   }
 

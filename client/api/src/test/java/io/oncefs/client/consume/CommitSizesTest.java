@@ -1,7 +1,7 @@
 package io.oncefs.client.consume;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.common.Limits;
@@ -15,7 +15,7 @@ class CommitSizesTest {
   private static final int FIRST = 192 << 10;
 
   @ParameterizedTest
-  @CsvSource({"0, 0, 4096", "1, 0, 4096", "4, 0, 1024", "40, 0, 192", "1, 1, 250", "1, 5, 192"})
+  @CsvSource({"0, 0, 192", "1, 0, 4096", "4, 0, 1024", "40, 0, 192", "1, 1, 250", "1, 5, 192"})
   void pollsGrowOnlyAsFarAsTheirCommitsFit(int growth, int filesPerKib, int lastKib) {
     PollSize size = new PollSize(FIRST);
     size.allowGrowth();

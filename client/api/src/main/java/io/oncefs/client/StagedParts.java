@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StagedParts {
 
-  /** What waits in memory once the parts are staged, and the size of their records. */
+  /** The buffer size and the record size of staged parts. */
   static final int BUFFER_BYTES = Limits.SMALL_TRANSACTION_BYTES_MAX;
 
   /** Keeps the largest transaction within the chunks that one commit may link. */

@@ -42,13 +42,16 @@ public final class Transactions {
    */
   public static final long ALREADY_COMMITTED = -1;
 
-  /** Limits the large buffers of open transactions to an eighth of the heap. Others are staged. */
+  /**
+   * Limits the large buffers of open transactions to a quarter of the heap. A buffer and its copy
+   * take up to three times its content. Other transactions are staged.
+   */
   final Semaphore largeBuffers =
       new Semaphore(
           (int)
               Math.min(
                   Limits.TRANSACTIONS_UNDECIDED_MAX,
-                  Runtime.getRuntime().maxMemory() / 8 / Limits.PUSHED_BYTES_MAX));
+                  Runtime.getRuntime().maxMemory() / 4 / 3 / Limits.PUSHED_BYTES_MAX));
 
   private final ClusterSession session;
   private final NamespaceClient namespace;
@@ -84,7 +87,7 @@ public final class Transactions {
    * Appends to several files, all or nothing, like {@link #append(String, long, Map)} but without a
    * name. The client's own retries append nothing twice, but calling it again does.
    *
-   * @throws OutcomeUnknown if it may or may not be committed; only the files can tell
+   * @throws OutcomeUnknown if it may or may not be committed; read the files to find out
    */
   public CommitResult append(Map<String, byte[]> parts) throws OnceFsException {
     return run("", 0, parts);
@@ -108,15 +111,22 @@ public final class Transactions {
       throws OnceFsException {
     List<BeginAndCommit.Part> parts = new ArrayList<>();
     for (Map.Entry<String, byte[]> each : contents.entrySet()) {
-      parts.add(
-          BeginAndCommit.Part.of(TextChecks.path(each.getKey()), null, Slice.of(each.getValue())));
+      parts.add(BeginAndCommit.Part.of(each.getKey(), null, Slice.of(each.getValue())));
     }
-    try (Transaction transaction = open(name, sequence, DEFAULT_TIMEOUT, parts)) {
+    // A bad path must fail after the begin, so that the sequence is recorded as aborted.
+    boolean sendable = contents.keySet().stream().allMatch(Transactions::isSendable);
+    try (Transaction transaction = open(name, sequence, DEFAULT_TIMEOUT, sendable ? parts : null)) {
       for (int i = 0; i < parts.size() && !transaction.isCommitted(); i++) {
         transaction.append(parts.get(i).path(), parts.get(i).bytes().array());
       }
       return transaction.commit();
     }
+  }
+
+  private static boolean isSendable(String path) {
+    byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
+    return bytes.length <= Limits.PATH_BYTES_MAX
+        && new String(bytes, StandardCharsets.UTF_8).equals(path);
   }
 
   private Transaction open(

@@ -99,8 +99,9 @@ public final class NamedTransactions {
   }
 
   /**
-   * Like the other method, but commits too if it can; see {@link SmallTransactions#beginAndCommit}.
-   * No check can precede that commit, so it requires the name's last commit to be the known one.
+   * Like {@link #begin(String, long, long)}, but commits too if it can; see {@link
+   * SmallTransactions#beginAndCommit}. No check can precede that commit, so it requires the name's
+   * last commit to be the known one.
    *
    * @param parts null to only begin
    */

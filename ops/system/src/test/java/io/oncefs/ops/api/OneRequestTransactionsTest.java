@@ -14,6 +14,7 @@ import io.oncefs.client.FileSettings;
 import io.oncefs.client.InputRecord;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.OutOfSequence;
 import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.client.RecordConsumer;
@@ -320,5 +321,20 @@ class OneRequestTransactionsTest {
       }
     }
     return seen;
+  }
+
+  @Test
+  void aSequenceThatFailedForItsPathNeverPassesForADuplicate() throws Exception {
+    Map<String, byte[]> good = Map.of("/paths/?", new byte[1]);
+    long next = 1;
+    for (String path :
+        List.of("", "relative", "/paths/\ud800", "/" + "x".repeat(20_000), "/paths")) {
+      long failed = next++;
+      assertThrows(
+          OnceFsException.class,
+          () -> fs.transactions().append("paths", failed, Map.of(path, new byte[1])));
+      fs.transactions().append("paths", next++, good);
+      assertThrows(OutOfSequence.class, () -> fs.transactions().append("paths", failed, good));
+    }
   }
 }

@@ -115,7 +115,8 @@ final class PushHandler {
   }
 
   /**
-   * Passes a round on with all its bytes. Until the chunk votes, its successor may need the parts.
+   * Joins the pushed and inline parts, and passes them to the primary. The parts are kept until the
+   * vote, because a retry on the next tail needs them.
    */
   void prepare(
       PrepareParts round,

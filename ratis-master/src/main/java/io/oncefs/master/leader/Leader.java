@@ -299,7 +299,7 @@ public final class Leader implements SealContext {
     allocator.open(request, answer);
   }
 
-  /** Has the next tail of a file under a quota opened with room for a record. */
+  /** Requests room for a record in the file's next tail, if a quota limits that tail. */
   public void expectRecord(FileId file, int bytes) {
     allocator.expectRecord(file, bytes);
   }

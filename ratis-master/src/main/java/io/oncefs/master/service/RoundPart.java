@@ -88,7 +88,7 @@ final class RoundPart {
   }
 
   /**
-   * Has pushed bytes reserved on a primary. If that fails, they are lost.
+   * Reserves the pushed bytes on a primary. If that fails, they are lost.
    *
    * @param primary null to discard them
    */

@@ -72,8 +72,9 @@ public final class RoundCheck {
   }
 
   /**
-   * Returns what no other member of its round may have: its id or request id, and its name. Each
-   * member is checked before any is applied, so two with the same sequence would both commit.
+   * Returns the keys of a member that must be unique within its round: its id or request id, and
+   * its name. Each member is checked before any is applied, so two with the same sequence would
+   * both commit.
    */
   public List<Object> identities(RoundMember member) {
     RoundMember.Opening opening = member.opening();

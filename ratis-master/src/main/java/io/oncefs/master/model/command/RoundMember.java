@@ -35,7 +35,9 @@ public record RoundMember(
     return opening != null && opening.begin() instanceof BeginTransaction begin ? begin : null;
   }
 
-  /** Whether it is a mirror's. That sets names of its own, so it is alone in its round. */
+  /**
+   * Whether a mirror sent it. A mirror's commit updates several names, so it needs its own round.
+   */
   public boolean isExclusive() {
     return opening != null && opening.begin() instanceof MirrorChange;
   }

@@ -36,6 +36,9 @@ public final class FairQueue {
 
   private static final long INTERVAL_NANOS = 100_000_000L;
 
+  /** A timer that fires a little early must not be set again for the same instant. */
+  private static final long TIMER_NANOS_MIN = 100;
+
   /** A user who has had no request for this long is forgotten. */
   private static final long IDLE_NANOS = 2_000_000_000L;
 
@@ -288,7 +291,7 @@ public final class FairQueue {
               .mapToLong(each -> each.waiting.element().dueNanos() - now)
               .min()
               .orElseThrow();
-      loop.after(Math.max(0, delayNanos), this::onTimer);
+      loop.after(Math.max(TIMER_NANOS_MIN, delayNanos), this::onTimer);
     }
   }
 

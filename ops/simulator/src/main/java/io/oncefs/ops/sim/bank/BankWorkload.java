@@ -223,9 +223,12 @@ public final class BankWorkload extends SwitchableWorkload {
   /** Returns null if the member is not a transfer. */
   private static @Nullable Posting transfer(Branch branch, RoundMember member) {
     BeginTransaction begin = member.begin();
+    if (member.opening() == null) {
+      return branch.begun().get(member.transaction());
+    }
     return begin != null && begin.name().matches("[0-9]+")
         ? new Posting(Integer.parseInt(begin.name()), begin.sequence())
-        : branch.begun().get(member.transaction());
+        : null;
   }
 
   static String path(int account) {

@@ -93,7 +93,7 @@ final class DecisionOracle {
             each.opening() != null
                 ? null
                 : decisions.putIfAbsent(each.transaction(), State.COMMITTED);
-        bank.require(first == null, each, "was decided before as", first);
+        bank.require(first == null, each, "was decided before as", String.valueOf(first));
         bank.journalHasBytes |= each.parts().size() > 2;
       }
     }

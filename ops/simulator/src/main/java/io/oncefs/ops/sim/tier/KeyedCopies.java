@@ -5,6 +5,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.FileExtent;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.ImageStep;
@@ -16,6 +17,7 @@ import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.Tier;
@@ -114,7 +116,14 @@ final class KeyedCopies extends ActorWorkload {
     String from = Objects.requireNonNull(holders.get(chunk));
     Step step = Step.values()[random.nextInt(Step.values().length)];
     boolean stays = step == Step.POLICY || step == Step.OLD_POLICY;
-    String to = stays ? from : newDirectory(client, anyPolicy());
+    // A restore can take an upgraded cluster back to level 9, where a copy needs a place with a
+    // key.
+    boolean needsKey =
+        !stays && step != Step.MOVE && !cluster.read(Counters::level).includes(FeatureLevel.V10);
+    if (needsKey) {
+      requireRefusedClone(client, fileIn(from));
+    }
+    String to = stays ? from : newDirectory(client, needsKey ? withKey() : anyPolicy());
     String source = fileIn(from);
     String target = fileIn(to);
     holders.put(chunk, to);
@@ -155,6 +164,18 @@ final class KeyedCopies extends ActorWorkload {
     }
     if (!stays) {
       delete(client, from);
+    }
+  }
+
+  private void requireRefusedClone(SimClient client, String source) {
+    String target = fileIn(newDirectory(client, new Policy(tier, 0)));
+    if (run.await(
+        client
+            .session()
+            .change(id -> new FileChange.Clone(id, target, source), MasterReply.Status.class)
+            .handle((reply, failed) -> failed == null),
+        "a clone at level 9")) {
+      run.anomaly(source + " was cloned to a place without a key at level 9");
     }
   }
 

@@ -337,7 +337,8 @@ public final class ChunkNode implements ChunkService {
 
   /** Returns what each user asks of this server. */
   public List<UserLoad> loads() {
-    return UserLoad.sum(Stream.concat(engine.loads(), readShares.loads()));
+    return UserLoad.sum(
+        Stream.concat(pushes.loads(), Stream.concat(engine.loads(), readShares.loads())));
   }
 
   public NodeStatus status() {

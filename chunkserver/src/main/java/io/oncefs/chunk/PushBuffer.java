@@ -28,13 +28,13 @@ final class PushBuffer {
   static final long EXPIRY_NANOS = 15_000_000_000L;
 
   /** A part that has waited this long may be a dead client's, so it gives way to any other. */
-  static final long STALE_NANOS = 2_000_000_000L;
+  static final long STALE_NANOS = 5_000_000_000L;
 
   /** The least that a part counts for, which bounds their number. */
   static final int COST_MIN = 4 << 10;
 
   /** Only the user who has pushed a part can name it. */
-  record Key(String user, PushedPart part) {
+  record OwnedPart(String user, PushedPart part) {
     long cost() {
       return Math.max(COST_MIN, part.length());
     }
@@ -46,7 +46,7 @@ final class PushBuffer {
   private final long bytesMax;
 
   /** Ordered by {@link Held#sinceNanos}. */
-  private final Map<Key, Held> parts = new LinkedHashMap<>();
+  private final Map<OwnedPart, Held> parts = new LinkedHashMap<>();
 
   /** The cost of the parts of each user who has any. */
   private final Map<String, Long> bytesByUser = new HashMap<>();
@@ -60,7 +60,7 @@ final class PushBuffer {
   }
 
   /** Keeps a part, or returns false if there is no room. A repeated push does not end a claim. */
-  synchronized boolean add(Key key, Slice content, boolean claimed) {
+  synchronized boolean add(OwnedPart key, Slice content, boolean claimed) {
     expire();
     if (!parts.containsKey(key)) {
       makeRoom(key, claimed);
@@ -74,11 +74,11 @@ final class PushBuffer {
   }
 
   /** A waiting part gives way if it is stale, if its user holds more, or to a claimed part. */
-  private void makeRoom(Key added, boolean claimed) {
-    Iterator<Map.Entry<Key, Held>> oldestFirst = parts.entrySet().iterator();
+  private void makeRoom(OwnedPart added, boolean claimed) {
+    Iterator<Map.Entry<OwnedPart, Held>> oldestFirst = parts.entrySet().iterator();
     while (bytes + added.cost() > bytesMax && oldestFirst.hasNext()) {
-      Map.Entry<Key, Held> each = oldestFirst.next();
-      Key key = each.getKey();
+      Map.Entry<OwnedPart, Held> each = oldestFirst.next();
+      OwnedPart key = each.getKey();
       if (!each.getValue().claimed()
           && (claimed
               || clock.nanos() - each.getValue().sinceNanos() >= STALE_NANOS
@@ -90,7 +90,7 @@ final class PushBuffer {
   }
 
   /** Reserves a part until it expires, and returns its bytes; null if it is missing. */
-  synchronized @Nullable Slice claim(Key key) {
+  synchronized @Nullable Slice claim(OwnedPart key) {
     expire();
     Held held = parts.remove(key);
     if (held == null) {
@@ -100,7 +100,7 @@ final class PushBuffer {
     return held.bytes();
   }
 
-  synchronized void remove(Key key) {
+  synchronized void remove(OwnedPart key) {
     if (parts.remove(key) != null) {
       count(key.user(), -key.cost());
     }

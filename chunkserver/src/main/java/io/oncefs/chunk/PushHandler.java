@@ -1,11 +1,12 @@
 package io.oncefs.chunk;
 
-import io.oncefs.chunk.PushBuffer.Key;
+import io.oncefs.chunk.PushBuffer.OwnedPart;
 import io.oncefs.chunk.engine.EngineSettings;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.common.Slices;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.UserLoad;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -17,11 +18,13 @@ import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.FairShares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,12 +43,17 @@ final class PushHandler {
   private final EventLoop loop;
   private final ChunkCalls calls;
   private final PushBuffer buffer;
+
+  /** Only counts each user's pushes, because the buffer has its own limits. */
+  private final FairShares usage;
+
   private final AtomicBoolean sweepScheduled = new AtomicBoolean();
 
   PushHandler(StoreId self, Clock clock, EventLoop loop, ChunkCalls calls, EngineSettings queues) {
     this.self = self;
     this.loop = loop;
     this.calls = calls;
+    this.usage = new FairShares(clock, Long.MAX_VALUE, Integer.MAX_VALUE);
     // The queues are divided among the disks of a process. One transaction always fits.
     long bytesMin =
         Limits.PUSHED_BYTES_MAX + (long) Limits.TRANSACTION_PARTS_MAX * PushBuffer.COST_MIN;
@@ -62,13 +70,18 @@ final class PushHandler {
     } else if (bytes.length() != push.part().length() || bytes.crc32c() != push.part().crc32c()) {
       return DAMAGED;
     }
+    if (usage.tryAcquire(caller.userName(), bytes.length())) {
+      usage.release(caller.userName(), bytes.length());
+    }
     // A slice of a much larger message would keep more memory than it counts for.
     Slice kept =
         bytes.array().length - bytes.length() > PushBuffer.COST_MIN
             ? Slice.of(bytes.toBytes())
             : bytes;
     if (!buffer.add(
-        new Key(owner == null ? caller.userName() : owner, push.part()), kept, owner != null)) {
+        new OwnedPart(owner == null ? caller.userName() : owner, push.part()),
+        kept,
+        owner != null)) {
       return new Refused(
           Code.OVERLOADED, 0, "too many pushed parts are waiting for their commits; try again");
     }
@@ -89,7 +102,7 @@ final class PushHandler {
   }
 
   void claim(ChunkRequest.ClaimPart claim, Consumer<ChunkReply> answer) {
-    Key key = new Key(claim.user(), claim.part());
+    OwnedPart key = new OwnedPart(claim.user(), claim.part());
     Slice bytes = buffer.claim(key);
     Destination primary = claim.primary();
     if (bytes == null) {
@@ -141,7 +154,7 @@ final class PushHandler {
             round.graceMillis()),
         reply -> {
           if (reply instanceof ChunkReply.Vote) {
-            round.pushed().forEach(each -> buffer.remove(new Key(each.user(), each.part())));
+            round.pushed().forEach(each -> buffer.remove(new OwnedPart(each.user(), each.part())));
           }
           answer.accept(reply);
         });
@@ -152,7 +165,7 @@ final class PushHandler {
     List<Slice> pieces = new ArrayList<>();
     int offset = 0;
     for (PrepareParts.Insertion each : round.pushed()) {
-      Slice pushed = buffer.claim(new Key(each.user(), each.part()));
+      Slice pushed = buffer.claim(new OwnedPart(each.user(), each.part()));
       if (pushed == null) {
         return null;
       }
@@ -166,5 +179,9 @@ final class PushHandler {
 
   long bytes() {
     return buffer.bytes();
+  }
+
+  Stream<UserLoad> loads() {
+    return usage.loads();
   }
 }

@@ -3,7 +3,7 @@ package io.oncefs.chunk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.PushBuffer.Key;
+import io.oncefs.chunk.PushBuffer.OwnedPart;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Slice;
@@ -37,8 +37,8 @@ class PushBufferTest {
           },
           8L * UNIT);
 
-  private static Key key(String user, int number, int length) {
-    return new Key(
+  private static OwnedPart key(String user, int number, int length) {
+    return new OwnedPart(
         user, new PushedPart(new ChunkId(1), new StoreId(new Id128(1, 1)), number, length, 0));
   }
 
@@ -65,14 +65,15 @@ class PushBufferTest {
   @Test
   void claimedPartsStayUntilTheyExpireAndNoOtherOutlivesThat() {
     Random random = new Random(1);
-    Map<Key, Long> claimedAt = new HashMap<>();
-    Map<Key, Long> usedAt = new HashMap<>();
+    Map<OwnedPart, Long> claimedAt = new HashMap<>();
+    Map<OwnedPart, Long> usedAt = new HashMap<>();
     int kept = 0;
     for (int i = 0; i < 20_000; i++) {
-      now += random.nextLong(PushBuffer.STALE_NANOS / 4);
+      now += random.nextLong(PushBuffer.STALE_NANOS / 10);
       claimedAt.values().removeIf(since -> now - since >= PushBuffer.EXPIRY_NANOS);
       usedAt.values().removeIf(since -> now - since >= PushBuffer.EXPIRY_NANOS);
-      Key key = key("user" + random.nextInt(3), random.nextInt(3), UNIT * (1 + random.nextInt(3)));
+      OwnedPart key =
+          key("user" + random.nextInt(3), random.nextInt(3), UNIT * (1 + random.nextInt(3)));
       Slice content = Slice.of(key.toString().getBytes(StandardCharsets.UTF_8));
       int choice = random.nextInt(5);
       if (choice == 0) {

@@ -77,6 +77,10 @@ final class RoundPart {
     return roundBytesMax;
   }
 
+  @Nullable PushedPart pushed() {
+    return part.pushed();
+  }
+
   boolean isLost() {
     return part.pushed() != null && holder == null;
   }

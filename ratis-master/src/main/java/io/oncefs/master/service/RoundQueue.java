@@ -2,6 +2,7 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.common.StoreId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +22,10 @@ final class RoundQueue {
   /** A log entry has each member's user and name, and must stay small. */
   private static final int MEMBERS_MAX = 512;
 
+  /** A chunkserver with more pushed bytes in running rounds would miss their timeouts. */
+  private static final long PUSHED_BYTES_PER_STORE = 2L * Limits.PUSHED_BYTES_MAX;
+
+  private final Map<StoreId, Long> pushedByStore = new HashMap<>();
   private final List<SmallCommit> waiting = new ArrayList<>();
   private final Set<FileId> busyFiles = new HashSet<>();
   private final Set<Object> busyIdentities = new HashSet<>();
@@ -42,8 +47,20 @@ final class RoundQueue {
       List<FileId> files = commit.written().stream().map(RoundPart::target).toList();
       List<Group> joined =
           files.stream().map(byFile::get).filter(Objects::nonNull).distinct().toList();
+      boolean storeBusy =
+          commit
+              .pushed()
+              .anyMatch(
+                  each ->
+                      reserved.contains(each.store())
+                          || pushedByStore.getOrDefault(each.store(), 0L)
+                              >= PUSHED_BYTES_PER_STORE);
+      if (storeBusy) {
+        commit.pushed().forEach(each -> reserved.add(each.store()));
+      }
       if (files.stream().anyMatch(each -> busyFiles.contains(each) || reserved.contains(each))
           || !fits(commit, joined)
+          || storeBusy
           || commit.identities().stream()
               .anyMatch(each -> busyIdentities.contains(each) || reserved.contains(each))) {
         waiting.add(commit);
@@ -52,6 +69,7 @@ final class RoundQueue {
         continue;
       }
       busyIdentities.addAll(commit.identities());
+      commit.pushed().forEach(each -> countPushed(each.store(), each.length()));
       Group group = joined.isEmpty() ? new Group() : joined.get(0);
       groups.add(group);
       for (Group other : joined.subList(Math.min(1, joined.size()), joined.size())) {
@@ -84,6 +102,11 @@ final class RoundQueue {
         && sum(joined, each -> each.pushedBytes) + commit.pushedBytes() <= Limits.PUSHED_BYTES_MAX;
   }
 
+  private void countPushed(StoreId store, long bytes) {
+    pushedByStore.merge(store, bytes, Long::sum);
+    pushedByStore.remove(store, 0L);
+  }
+
   private static long sum(List<Group> groups, ToIntFunction<Group> measure) {
     long sum = 0;
     for (Group each : groups) {
@@ -114,6 +137,7 @@ final class RoundQueue {
   void release(List<SmallCommit> round) {
     for (SmallCommit each : round) {
       each.identities().forEach(busyIdentities::remove);
+      each.pushed().forEach(part -> countPushed(part.store(), -part.length()));
       each.written().forEach(part -> busyFiles.remove(part.target()));
     }
   }

@@ -12,13 +12,16 @@ import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.PushedPart;
 import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.security.User;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,8 +106,12 @@ record SmallCommit(
     return commit.pathChars() <= Limits.ROUND_PATH_CHARS_MAX ? commit : null;
   }
 
+  Stream<PushedPart> pushed() {
+    return written.stream().map(RoundPart::pushed).filter(Objects::nonNull);
+  }
+
   int pushedBytes() {
-    return written.stream().mapToInt(each -> each.length() - each.inline().length()).sum();
+    return pushed().mapToInt(PushedPart::length).sum();
   }
 
   int pathChars() {

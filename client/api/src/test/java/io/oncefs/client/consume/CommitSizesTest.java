@@ -54,6 +54,6 @@ class CommitSizesTest {
       bytes = settings.historyToKeep(bytes, chunks);
       chunks = Math.min(chunks, bytes / commitBytes);
     }
-    assertEquals(CursorSettings.HISTORY_CHUNKS, chunks, 100.0);
+    assertEquals(CursorSettings.HISTORY_CHUNKS, (double) chunks, 100.0);
   }
 }

@@ -337,4 +337,19 @@ class OneRequestTransactionsTest {
       assertThrows(OutOfSequence.class, () -> fs.transactions().append("paths", failed, good));
     }
   }
+
+  @Test
+  void largeCommitsThatWaitForTheSameServersAllArrive() throws Exception {
+    byte[] bytes = random(1, 8 * MIB);
+    List<Callable<Long>> clients = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      String path = "/crowd/" + i;
+      fs.create(path);
+      clients.add(
+          () -> fs.transactions().append(Map.of(path, bytes)).offset(path) + fs.length(path));
+    }
+    for (Future<Long> each : threads.invokeAll(clients)) {
+      assertEquals(bytes.length, each.get());
+    }
+  }
 }

@@ -1,5 +1,4 @@
 package io.oncefs.master.core.transactions;
-import java.util.concurrent.Semaphore;
 
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;

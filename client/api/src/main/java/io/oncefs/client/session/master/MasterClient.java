@@ -7,9 +7,13 @@ import io.oncefs.client.session.common.StallReporter;
 import io.oncefs.common.Backoff;
 import io.oncefs.common.Checks;
 import io.oncefs.common.Id128;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.PushedPart;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange.CommitSmallTransaction;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.MasterCalls;
@@ -18,6 +22,7 @@ import io.oncefs.runtime.Host;
 import io.oncefs.runtime.Timer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -278,12 +283,31 @@ public final class MasterClient {
       }
     }
 
-    /** A seal waits for fences, and waiting longer for it is cheaper than asking again. */
+    /**
+     * A seal waits for fences, and a large commit for disks. Waiting longer for them is cheaper
+     * than asking again.
+     */
     private long attemptTimeoutNanos() {
       if (request instanceof MasterRequest.ReadFeed read) {
         return attemptNanos + TimeUnit.MILLISECONDS.toNanos(read.waitMillis());
       }
-      return request instanceof MasterRequest.SealChunk ? 3 * attemptNanos : attemptNanos;
+      return request instanceof MasterRequest.SealChunk
+              || pushedBytes() > Limits.SMALL_TRANSACTION_BYTES_MAX
+          ? 3 * attemptNanos
+          : attemptNanos;
+    }
+
+    private long pushedBytes() {
+      if (request instanceof BeginAndCommit whole) {
+        return whole.parts().stream()
+            .map(BeginAndCommit.Part::pushed)
+            .filter(Objects::nonNull)
+            .mapToLong(PushedPart::length)
+            .sum();
+      }
+      return request instanceof CommitSmallTransaction commit
+          ? commit.parts().stream().mapToLong(each -> each.length() - each.bytes().length()).sum()
+          : 0;
     }
 
     private void onReply(String address, MasterReply reply) {

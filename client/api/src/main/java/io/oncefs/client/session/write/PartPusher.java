@@ -42,6 +42,9 @@ public final class PartPusher {
   private static final int ROUTES_MAX = 1_024;
   private static final long ROUTE_NANOS = 5_000_000_000L;
 
+  /** A primary is not taken for dead while it may be receiving 4 MB/s. */
+  private static final long NANOS_PER_BYTE = 250;
+
   private record Target(String path, @Nullable FileId file) {
     static Target of(Part part) {
       return new Target(part.path(), part.file());
@@ -62,6 +65,9 @@ public final class PartPusher {
 
   /** Whether the cluster is known to take pushed parts. Used on the loop. */
   private boolean supported;
+
+  /** The bytes of the unanswered pushes, which may all share one link. Used on the loop. */
+  private long bytesInFlight;
 
   /**
    * @param tails is called on the loop
@@ -188,11 +194,14 @@ public final class PartPusher {
         tail ->
             new PushedPart(
                 tail.chunk(), tail.primary().store(), key, part.bytes().length(), part.crc32c());
+    bytesInFlight += part.bytes().length();
     return PrimaryCall.deliver(
             context,
             tails.apply(route.file().file()),
             TailRequest.fresh(route.sinceNanos()),
+            () -> Math.min(bytesInFlight * NANOS_PER_BYTE, context.settings().requestNanos() / 3),
             tail -> new ChunkRequest.PushPart(name.apply(tail), part.bytes(), null))
+        .whenComplete((tail, thrown) -> bytesInFlight -= part.bytes().length())
         .thenApply(
             tail -> {
               ChunkDescription chunk = tail.info().description();

@@ -16,6 +16,7 @@ import io.oncefs.protocol.ChunkRequest;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,10 @@ final class PrimaryCall<R extends ChunkReply> {
   private final AttemptTimeout timeout = new AttemptTimeout();
   private final CompletableFuture<R> answer = new CompletableFuture<>();
   private @Nullable Tail tail;
+
+  /** The time that an attempt gets for transfers, in addition to the usual timeout. */
+  private LongSupplier transferNanos = () -> 0;
+
   private String lastProblem = "the file's last chunk was not found";
 
   private PrimaryCall(
@@ -85,9 +90,11 @@ final class PrimaryCall<R extends ChunkReply> {
       ClientContext context,
       FileTail tails,
       TailRequest first,
+      LongSupplier transferNanos,
       Function<Tail, ChunkRequest> requestFor) {
     PrimaryCall<ChunkReply.Done> ask =
         new PrimaryCall<>(context, tails, requestFor, ChunkReply.Done.class, context.deadline());
+    ask.transferNanos = transferNanos;
     ask.findTail(first);
     return ask.answer.thenApply(done -> Objects.requireNonNull(ask.tail));
   }
@@ -132,7 +139,9 @@ final class PrimaryCall<R extends ChunkReply> {
     } else {
       send(
           to,
-          Math.min(timeout.nanos(context.settings().writer().silenceNanos()), deadlineNanos - now));
+          Math.min(
+              timeout.nanos(context.settings().writer().silenceNanos()) + transferNanos.getAsLong(),
+              deadlineNanos - now));
     }
   }
 

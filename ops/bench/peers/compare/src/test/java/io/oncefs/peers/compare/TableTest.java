@@ -59,6 +59,7 @@ class TableTest {
             "kafka.transaction",
             "kafka.consume-100",
             "kafka.consume-500",
+            "kafka.consume-4000",
             "hdfs.read-cold",
             "self.kill"),
         Row.select(List.of("self.kill", "hdfs.read-cold", "kafka", "self")).stream()

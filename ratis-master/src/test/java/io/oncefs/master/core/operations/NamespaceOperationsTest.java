@@ -2,6 +2,7 @@ package io.oncefs.master.core.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
@@ -21,7 +22,9 @@ class NamespaceOperationsTest {
                 SecurityChange.class,
                 TierChange.class)
             .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
-            .filter(type -> type.isRecord() && type != MirrorChange.class)
+            .filter(
+                type ->
+                    type.isRecord() && type != MirrorChange.class && type != BeginAndCommit.class)
             .collect(Collectors.toSet()),
         NamespaceOperations.types());
   }

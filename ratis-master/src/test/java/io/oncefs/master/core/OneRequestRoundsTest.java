@@ -13,6 +13,7 @@ import io.oncefs.protocol.BeginAndCommit.Follows;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.PrepareTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
@@ -124,5 +125,16 @@ class OneRequestRoundsTest {
         List.of(true, true, false), Stream.of(outside, file, moved).map(this::commitsTo).toList());
     state.seal(tail, Fixture.position(2, 1), 1, 2, 3);
     assertTrue(commitsTo(moved));
+  }
+
+  @Test
+  void aCommitNeitherRepeatsNorOvertakesAPreparedSequence() {
+    long prepared = apply(begin("job", 2)).status().id();
+    state.apply(
+        new Command.Change(
+            new PrepareTransaction(state.freshRequest(), prepared, List.of(), 60_000)));
+    assertFalse(commits(member(begin("job", 3), null)));
+    assertFalse(commits(member(begin("job", 2), null)));
+    assertTrue(commits(member(begin("job", 1), null)));
   }
 }

@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * found has replied. If a replica is empty, it also waits for chunkservers whose leases have
  * expired.
  *
+ * <p>If the position of a lost seal is known, the coordinator waits for a replica that reaches it.
+ * Records below that position may have been acknowledged although one replica lacks them. So an
+ * expired lease does not end that wait, and only forgetting the silent stores does.
+ *
  * <p>This class reads no clock and sends nothing. Its caller passes in events and executes the
  * effects.
  */
@@ -54,6 +58,7 @@ public final class SealCoordinator {
   private final Map<StoreId, FenceState> fences = new LinkedHashMap<>();
   private final Set<String> alarmed = new HashSet<>();
   private Set<StoreId> expired = Set.of();
+  private List<StoreId> forgotten = List.of();
   private boolean proposed;
   private boolean salvaging;
   private @Nullable Position lostSeal;
@@ -163,6 +168,7 @@ public final class SealCoordinator {
     List<SealEffect> effects = new ArrayList<>();
     boolean mayBeElsewhere = !result.silent().isEmpty() || result.awaitsTiers();
     lostSeal = result.sealedAt();
+    forgotten = result.forgotten();
     boolean complete =
         result.unasked().isEmpty() && !result.surveying() && !(mayBeElsewhere && hasEmptyReplica());
     Replica recalled = result.recalled();
@@ -252,7 +258,7 @@ public final class SealCoordinator {
     FenceReplies deciding = restored ? usable.ofHolders() : usable;
     Position known = usable.isSealed() ? null : lostSeal;
     boolean held = known != null && !usable.valid(known).isEmpty();
-    if (known != null && !held && !othersExpired) {
+    if (known != null && !held && !forgotten.containsAll(awaited())) {
       return;
     }
     Position at = held ? known : deciding.end(message -> alarm(effects, message));

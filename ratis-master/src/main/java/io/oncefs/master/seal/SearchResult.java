@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param recalled the replica that was made from its image; null if none
  * @param sealedAt where the lost masters have sealed the chunk; null if that is not known
  * @param surveying whether the salvage may still find that out
+ * @param forgotten stores that will never reply; listed only if {@code sealedAt} is known
  */
 public record SearchResult(
     List<Replica> found,
@@ -24,24 +25,29 @@ public record SearchResult(
     boolean awaitsTiers,
     @Nullable Replica recalled,
     @Nullable Position sealedAt,
-    boolean surveying) {
+    boolean surveying,
+    List<StoreId> forgotten) {
   public SearchResult(List<Replica> found, List<StoreId> unasked, List<StoreId> silent) {
-    this(found, unasked, silent, false, null, null, false);
+    this(found, unasked, silent, false, null, null, false, List.of());
   }
 
   /** Returns this result with that of the search in the tiers. */
   public SearchResult withTiers(boolean awaited, @Nullable Replica fromImage) {
-    return new SearchResult(found, unasked, silent, awaited, fromImage, sealedAt, surveying);
+    return new SearchResult(
+        found, unasked, silent, awaited, fromImage, sealedAt, surveying, forgotten);
   }
 
   /** Returns this result with what the salvage knows. */
-  public SearchResult withSalvage(@Nullable Position lostSeal, boolean incomplete) {
-    return new SearchResult(found, unasked, silent, awaitsTiers, recalled, lostSeal, incomplete);
+  public SearchResult withSalvage(
+      @Nullable Position lostSeal, boolean incomplete, List<StoreId> forgottenStores) {
+    return new SearchResult(
+        found, unasked, silent, awaitsTiers, recalled, lostSeal, incomplete, forgottenStores);
   }
 
   public SearchResult {
     found = List.copyOf(found);
     unasked = List.copyOf(unasked);
     silent = List.copyOf(silent);
+    forgotten = List.copyOf(forgotten);
   }
 }

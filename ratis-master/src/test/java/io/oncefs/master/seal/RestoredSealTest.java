@@ -87,6 +87,28 @@ class RestoredSealTest {
     assertProposals(List.of());
   }
 
+  @Test
+  void waitsForExpiredStoresThatMayReachTheLostSeal() {
+    onlyAShortReplicaReplies();
+    searched(NOTHING.withSalvage(at(8), false, List.of(store(3))));
+    assertProposals(List.of());
+    answer(2, 8, true);
+    assertProposed(8, 2);
+  }
+
+  @Test
+  void sealsBeforeTheLostSealOnceTheOtherStoresAreForgotten() {
+    onlyAShortReplicaReplies();
+    searched(NOTHING.withSalvage(at(8), false, List.of(store(2), store(3))));
+    assertProposed(7, 1);
+  }
+
+  private void onlyAShortReplicaReplies() {
+    coordinator.expectSuccessor();
+    answer(1, 7, false);
+    effects.addAll(coordinator.wake(Set.of(store(2), store(3)), 0));
+  }
+
   private void allReplyEmpty() {
     answer(1, 0, false);
     answer(2, 0, false);

@@ -3,6 +3,7 @@ package io.oncefs.master.leader.salvage;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
@@ -158,7 +159,10 @@ public final class Salvager implements LostChunks {
 
   /** Adds where the lost masters have sealed a chunk to the search for its replicas. */
   public SearchResult search(ChunkId chunk, SearchResult replicas) {
-    return replicas.withSalvage(found.sealOf(chunk), holdsFiles() && !awaited.isEmpty());
+    Position seal = found.sealOf(chunk);
+    List<StoreId> forgotten =
+        seal == null ? List.of() : environment.views().read(rows -> new Registry(rows).forgotten());
+    return replicas.withSalvage(seal, holdsFiles() && !awaited.isEmpty(), forgotten);
   }
 
   private boolean holdsFiles() {

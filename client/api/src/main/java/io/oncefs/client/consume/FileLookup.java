@@ -26,6 +26,12 @@ final class FileLookup {
   private static final Set<Failure.Kind> UNREACHABLE =
       Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.PERMISSION_DENIED);
 
+  /** An edit can remove the bytes that a lookup compares. The file is then measured again. */
+  private static final Set<Failure.Kind> CHANGED =
+      Set.of(Failure.Kind.TRIMMED, Failure.Kind.TRUNCATED);
+
+  private static final int ATTEMPTS_MAX = 4;
+
   /** A restore raises ids and revisions by more than this above all earlier ones. */
   private static final long RESTORE_GAP_MIN = 1L << 31;
 
@@ -38,6 +44,7 @@ final class FileLookup {
 
   private @Nullable FileStatus status;
   private boolean deleted;
+  private int attempts;
   private @Nullable MeasuredFile file;
 
   FileLookup(InputContext context, Probe probe) {
@@ -90,9 +97,11 @@ final class FileLookup {
   }
 
   private CompletableFuture<Probe.Finding> measure() {
-    return MeasuredFile.open(context.session(), id)
-        .thenCompose(this::readAttributes)
-        .thenCompose(this::onAttributes);
+    CompletableFuture<Probe.Finding> finding =
+        MeasuredFile.open(context.session(), id)
+            .thenCompose(this::readAttributes)
+            .thenCompose(this::onAttributes);
+    return ++attempts < ATTEMPTS_MAX ? Steps.recover(finding, CHANGED, this::measure) : finding;
   }
 
   /** The attributes are read after the length, so they have every end that precedes it. */

@@ -115,26 +115,30 @@ class DelayedRequestsTest {
   @Test
   void salvagedBytesAfterATruncationAreNotTakenForTheOnesThatWereRead() {
     append("old");
-    Position read =
-        new Position(
-            new Position.Key(context().cluster(), file.value()),
-            file.value(),
-            4,
-            0,
-            0,
-            false,
-            "log");
     change(id -> new FileChange.Truncate(id, LOG, 1));
     int backup = cluster.backUp();
     append("new");
     restore(backup);
-    Probe.Measured found =
-        await(
-            new FileLookup(context(), new Probe(read, 0, LOG, Probe.Scope.MEASURE, null))
-                .measureListed());
+    Probe.Measured found = await(lookUp(positionAt(4)));
 
     assertEquals(4, found.measurement().length());
     assertFalse(found.salvaged());
+  }
+
+  @Test
+  void aTrimOfSalvagedBytesDoesNotFailTheLookupThatComparesThem() {
+    change(id -> new FileChange.SetModified(id, LOG, 1));
+    int backup = cluster.backUp();
+    append("new");
+    restore(backup);
+    append("later");
+    holdNext(request -> request instanceof MasterRequest.ListChunks list && list.offset() == 1);
+    CompletableFuture<Probe.Measured> found =
+        lookUp(positionAt(4).with(Position.Checksum.of("new".getBytes(UTF_8), 0, 3)));
+    Runnable lookup = await(held);
+    change(id -> new FileChange.Trim(id, LOG, 4));
+    lookup.run();
+    assertEquals(4, await(found).measurement().firstOffset());
   }
 
   @ParameterizedTest
@@ -168,6 +172,16 @@ class DelayedRequestsTest {
 
     assertEquals(
         List.of("/in/log"), await(listing).files().stream().map(FileStatus::path).toList());
+  }
+
+  private Position positionAt(long offset) {
+    Position.Key key = new Position.Key(context().cluster(), file.value());
+    return new Position(key, file.value(), offset, 0, 0, false, "log");
+  }
+
+  private CompletableFuture<Probe.Measured> lookUp(Position read) {
+    return new FileLookup(context(), new Probe(read, 0, LOG, Probe.Scope.MEASURE, null))
+        .measureListed();
   }
 
   private void holdNext(Predicate<Object> request) {

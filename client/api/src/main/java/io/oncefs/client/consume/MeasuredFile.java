@@ -14,24 +14,26 @@ record MeasuredFile(FileReadSession reader, Measurement measurement) {
 
   /** Measures a file, also in the trash. The measurement has no ends of uploads. */
   static CompletableFuture<MeasuredFile> open(ClusterSession session, FileId file) {
-    return session.reader(file).thenCompose(reader -> of(session, reader));
+    return session.reader(file).thenCompose(MeasuredFile::of);
   }
 
-  static CompletableFuture<MeasuredFile> of(ClusterSession session, FileReadSession reader) {
-    return reader.length().thenCompose(length -> of(session, reader, length));
-  }
-
-  private static CompletableFuture<MeasuredFile> of(
-      ClusterSession session, FileReadSession reader, long length) {
-    long first = reader.firstOffset();
-    // A first offset beyond the length is that of a trim after the measurement.
-    return first > length
-        ? open(session, reader.file())
-        : completedFuture(
-            new MeasuredFile(
-                reader,
-                new Measurement(
-                    first, length, reader.revisions(), reader.isFinished(), RecordEnds.NONE)));
+  /**
+   * The first offset must not be newer than the length. A later trim could otherwise leave a range
+   * that the file never had, such as a cursor without its checkpoint.
+   */
+  static CompletableFuture<MeasuredFile> of(FileReadSession reader) {
+    return reader
+        .length()
+        .thenApply(
+            length ->
+                new MeasuredFile(
+                    reader,
+                    new Measurement(
+                        reader.reportedFirstOffset(),
+                        length,
+                        reader.revisions(),
+                        reader.isFinished(),
+                        RecordEnds.NONE)));
   }
 
   /**

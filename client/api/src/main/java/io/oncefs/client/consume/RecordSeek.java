@@ -67,7 +67,7 @@ public final class RecordSeek {
 
   /** Seeks for a reader, which from now on fails if the file is cut below its present length. */
   public CompletableFuture<Found> in(FileReadSession reader) {
-    return attempt(() -> MeasuredFile.of(session, reader), ATTEMPTS_MAX);
+    return attempt(() -> MeasuredFile.of(reader), ATTEMPTS_MAX);
   }
 
   CompletableFuture<Found> in(FileId file) {

@@ -96,6 +96,19 @@ class DelayedRequestsTest {
   }
 
   @Test
+  void aMeasurementLeavesOutATrimThatIsNewerThanItsLength() {
+    holdNext(ChunkRequest.CommittedLength.class::isInstance);
+    CompletableFuture<MeasuredFile> measured = MeasuredFile.open(client.session(), file);
+    Runnable length = await(held);
+    change(id -> new FileChange.SetModified(id, LOG, 1));
+    append("b");
+    change(id -> new FileChange.Trim(id, LOG, 1));
+    length.run();
+    assertEquals(1, await(measured).measurement().length());
+    assertEquals(0, await(measured).measurement().firstOffset());
+  }
+
+  @Test
   void theTrimAfterALostCheckpointKeepsTheHistory() {
     CursorFile cursor =
         new CursorFile(context(), new CursorSettings(200, 0, SimClient.WRITER_SETTINGS));

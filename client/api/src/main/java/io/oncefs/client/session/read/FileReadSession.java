@@ -45,6 +45,9 @@ public final class FileReadSession {
   /** The revisions that the last reported length refers to. Only the loop changes them. */
   private volatile Revisions revisions = Revisions.NONE;
 
+  /** The first offset that the last reported length refers to. Only the loop changes it. */
+  private volatile long reportedFirstOffset;
+
   /** Whether the last reported length is final. Only the loop changes it. */
   private volatile boolean finished;
 
@@ -85,6 +88,11 @@ public final class FileReadSession {
   /** Returns the first readable offset, as of the last {@link #length} or later. */
   public long firstOffset() {
     return source.chunks().firstOffset();
+  }
+
+  /** Returns the first readable offset, without any trim that came after the last length. */
+  public long reportedFirstOffset() {
+    return reportedFirstOffset;
   }
 
   /**
@@ -167,6 +175,7 @@ public final class FileReadSession {
               }
               truncations = known.count();
               revisions = measured.layout().revisions();
+              reportedFirstOffset = measured.layout().firstOffset();
               finished = measured.layout().finished();
               return confirmLength(measured.length(), before);
             });

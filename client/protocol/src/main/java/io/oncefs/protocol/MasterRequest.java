@@ -148,6 +148,8 @@ public sealed interface MasterRequest {
    * @param extents whether the caller understands extents; clients of release 09ea0a7b do not
    * @param sinceMillis if set, the listing skips the bytes that were stored before this wall-clock
    *     time, and has {@link MasterReply.ChunkTimes}. Masters before version 0.4.0 ignore it.
+   * @param awaitSalvage whether the request is refused as unavailable while a salvage may still put
+   *     chunks back into the file. Masters before version 0.4.0 ignore it.
    */
   @SentBy(CLIENT)
   record ListChunks(
@@ -156,10 +158,11 @@ public sealed interface MasterRequest {
       int max,
       boolean deletedToo,
       boolean extents,
-      @Nullable Long sinceMillis)
+      @Nullable Long sinceMillis,
+      boolean awaitSalvage)
       implements Query {
     public ListChunks(FileId file, long offset, int max, boolean deletedToo, boolean extents) {
-      this(file, offset, max, deletedToo, extents, null);
+      this(file, offset, max, deletedToo, extents, null, false);
     }
 
     public ListChunks(FileId file, long offset, int max, boolean deletedToo) {
@@ -172,7 +175,12 @@ public sealed interface MasterRequest {
     }
 
     public ListChunks since(long wallMillis) {
-      return new ListChunks(file, offset, max, deletedToo, extents, wallMillis);
+      return new ListChunks(file, offset, max, deletedToo, extents, wallMillis, awaitSalvage);
+    }
+
+    /** Asks for a listing from which the caller may conclude that a record is not in the file. */
+    public ListChunks afterSalvage() {
+      return new ListChunks(file, offset, max, deletedToo, extents, sinceMillis, true);
     }
 
     /** Asks for the times of the chunks, and skips none. */

@@ -239,6 +239,7 @@ public final class SampleMessages {
     all.add(new MasterRequest.ListChunks(FILE, MAX_LONG, Limits.PAGE_MAX));
     all.add(new MasterRequest.ListChunks(FILE, 0, 1, true));
     all.add(new MasterRequest.ListChunks(FILE, 0, 1, true).since(0));
+    all.add(new MasterRequest.ListChunks(FILE, 0, 1).afterSalvage());
     all.add(new MasterRequest.DescribeChunk(CHUNK));
     all.add(new MasterRequest.OpenTail(FILE, null, null));
     all.add(new MasterRequest.OpenTail(FILE, LAST_CHUNK, SampleValues.ZERO_ID));

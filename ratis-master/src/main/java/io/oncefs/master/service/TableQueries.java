@@ -294,6 +294,10 @@ final class TableQueries {
           Code.INVALID, request.file() + " is trimmed; its first readable offset is " + first);
     }
     ChunkIndex index = new ChunkIndex(rows);
+    Result.Refused salvage = request.awaitSalvage() ? index.refusalDuringSalvage(file.id()) : null;
+    if (salvage != null) {
+      return ReplyFactory.failed(salvage);
+    }
     long from = Math.max(first, request.offset());
     Long since = request.sinceMillis();
     TimeIndex.Start start =

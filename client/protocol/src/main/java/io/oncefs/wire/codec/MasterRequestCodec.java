@@ -333,7 +333,8 @@ public final class MasterRequestCodec {
             .setOffset(list.offset())
             .setMax(list.max())
             .setDeletedToo(list.deletedToo())
-            .setExtents(list.extents());
+            .setExtents(list.extents())
+            .setAwaitSalvage(list.awaitSalvage());
     Long since = list.sinceMillis();
     return (since == null ? message : message.setSinceMillis(since)).build();
   }
@@ -345,7 +346,8 @@ public final class MasterRequestCodec {
         FieldChecks.within(1, Limits.PAGE_MAX, "list_chunks.max", list.getMax()),
         list.getDeletedToo(),
         list.getExtents(),
-        list.hasSinceMillis() ? list.getSinceMillis() : null);
+        list.hasSinceMillis() ? list.getSinceMillis() : null,
+        list.getAwaitSalvage());
   }
 
   private static OpenTailRequest write(OpenTail open) {

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.oncefs.client.core.Appended;
+import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.client.session.read.TailSession;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -97,12 +100,14 @@ class DelayedRequestsTest {
 
   @Test
   void aMeasurementLeavesOutATrimThatIsNewerThanItsLength() {
+    FileReadSession reader = await(client.session().reader(file));
     holdNext(ChunkRequest.CommittedLength.class::isInstance);
-    CompletableFuture<MeasuredFile> measured = MeasuredFile.open(client.session(), file);
+    CompletableFuture<MeasuredFile> measured = MeasuredFile.of(reader);
     Runnable length = await(held);
     change(id -> new FileChange.SetModified(id, LOG, 1));
     append("b");
     change(id -> new FileChange.Trim(id, LOG, 1));
+    assertEquals(2, await(reader.length()));
     length.run();
     assertEquals(1, await(measured).measurement().length());
     assertEquals(0, await(measured).measurement().firstOffset());
@@ -136,6 +141,25 @@ class DelayedRequestsTest {
 
     assertEquals(4, found.measurement().length());
     assertFalse(found.salvaged());
+  }
+
+  @Test
+  void resolvingWaitsForTheSalvageOfTheChunkThatHoldsTheRecord() {
+    change(id -> new FileChange.SetModified(id, LOG, 1));
+    int backup = cluster.backUp();
+    AppendSession writer = await(client.session().appender(file, "w", SimClient.WRITER_SETTINGS));
+    for (int i = 0; i < 100; i++) {
+      await(writer.append(bytes("b")));
+    }
+    holdNext(request -> request instanceof MasterRequest.ListChunks list && list.awaitSalvage());
+    CompletableFuture<Optional<Appended>> resolved = writer.resolve(1);
+    Runnable listing = await(held);
+    cluster.servers.get(0).kill();
+    restore(backup);
+    listing.run();
+    await(client.session().pause(SECOND));
+    cluster.servers.get(0).start();
+    assertEquals(Optional.of(new Appended(1, 1, 1, true)), await(resolved));
   }
 
   @Test

@@ -122,6 +122,13 @@ public record ClientContext(
     return chunkAt(file, Long.MAX_VALUE, deadlineNanos);
   }
 
+  /** Like {@link #lastChunk}, but waits while restored masters may lack the file's last chunks. */
+  public CompletableFuture<Optional<ChunkInfo>> lastChunkAfterSalvage(
+      FileId file, long deadlineNanos) {
+    ListChunks request = new ListChunks(file, Long.MAX_VALUE, 1).afterSalvage();
+    return last(masters.ask(request, MasterReply.Chunks.class, deadlineNanos));
+  }
+
   /** Like {@link #lastChunk}, but retries are not reported as a stall. */
   public CompletableFuture<Optional<ChunkInfo>> lastChunkInBackground(
       FileId file, long deadlineNanos) {

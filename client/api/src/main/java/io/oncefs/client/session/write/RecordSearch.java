@@ -243,7 +243,7 @@ final class RecordSearch {
 
   private CompletableFuture<Optional<ChunkInfo>> lastChunk(Search search, long deadlineNanos) {
     if (end == null) {
-      return context.lastChunk(file, deadlineNanos);
+      return context.lastChunkAfterSalvage(file, deadlineNanos);
     }
     CompletableFuture<Optional<ChunkInfo>> sealedEnd =
         LastTailSealer.of(context, end, deadlineNanos).thenApply(Optional::of);

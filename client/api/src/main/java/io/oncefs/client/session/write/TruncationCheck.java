@@ -170,7 +170,7 @@ final class TruncationCheck {
         context
             .masters()
             .ask(
-                new MasterRequest.ListChunks(file, offset, 1, true),
+                new MasterRequest.ListChunks(file, offset, 1, true).afterSalvage(),
                 MasterReply.Chunks.class,
                 deadline()),
         answer -> listing = new Listing(answer, offset, asked),

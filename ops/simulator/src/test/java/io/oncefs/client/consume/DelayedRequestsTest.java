@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.oncefs.client.core.Appended;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.client.session.read.TailSession;
 import io.oncefs.client.session.write.AppendSession;
@@ -33,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DelayedRequestsTest {
   private static final long SECOND = 1_000_000_000L;
   private static final String LOG = "/in/below/log";
+  private static final FileOptions OPTIONS = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
 
   private final SimCluster cluster =
       new SimCluster(1, 3, 4, Set.of(), (what, cause) -> fail(what, cause));
@@ -64,8 +69,7 @@ class DelayedRequestsTest {
                 send(request, () -> calls.call(to, request, nanos, listener)));
     client.start();
     await(client.session().pause(5 * SECOND));
-    FileOptions options = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
-    file = change(id -> new MasterRequest.CreateFile(id, LOG, options, true, true)).file();
+    file = change(id -> new MasterRequest.CreateFile(id, LOG, OPTIONS, true, true)).file();
     append("a");
   }
 
@@ -160,6 +164,25 @@ class DelayedRequestsTest {
     await(client.session().pause(SECOND));
     cluster.servers.get(0).start();
     assertEquals(Optional.of(new Appended(1, 1, 1, true)), await(resolved));
+  }
+
+  @Test
+  void aRestoredFileThatGrowsByOldChunksIsNotReadFromTheCache() {
+    for (String each : List.of("x", "y")) {
+      FileId part =
+          change(id -> new MasterRequest.CreateFile(id, "/" + each, OPTIONS, true, true)).file();
+      await(await(client.session().appender(part, SimClient.WRITER_SETTINGS)).append(bytes(each)));
+    }
+    int backup = cluster.backUp();
+    change(id -> new FileChange.Concat(id, LOG, List.of("/x"), false));
+    FileReadSession earlier = await(client.session().reader(file));
+    assertEquals(List.of(bytes("x")), await(earlier.read(1, 1, await(earlier.length()))));
+    restore(backup);
+    change(id -> new FileChange.Concat(id, LOG, List.of("/y", "/x"), false));
+    FileReadSession later = await(client.session().reader(file));
+    assertEquals(List.of(bytes("y")), await(later.read(1, 1, await(later.length()))));
+    Throwable thrown = assertThrows(CompletionException.class, () -> await(earlier.length()));
+    assertEquals(Failure.Kind.ROLLED_BACK, OperationFailed.failureOf(thrown).kind());
   }
 
   @Test

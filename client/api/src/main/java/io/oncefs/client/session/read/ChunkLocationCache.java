@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A truncation gives offsets a new meaning, so the cache is emptied when it learns of one. Each
  * reader remembers the number of truncations that its lengths refer to, and checks its reads with
- * {@link #refusal}.
+ * {@link #refusal}. Any other new revision empties the cache too, because a restored file may grow
+ * again by chunks with old ids, such as those of a prepared transaction.
  *
  * <p>A deleted file stays readable while it is in the trash; appenders and tailers use {@link
  * ClientContext#lastChunk} instead. The cache changes only on the event loop, and {@link #known} is
@@ -58,6 +59,9 @@ public final class ChunkLocationCache {
 
   /** The highest known chunk id of the file, or 0 if none is known. */
   private volatile long newest;
+
+  /** The highest known revision of the file, or -1 if none is known. */
+  private volatile long revision = -1;
 
   private volatile Truncations truncations = Truncations.NONE;
   private volatile long firstOffset;
@@ -99,6 +103,16 @@ public final class ChunkLocationCache {
   /** Whether the masters were restored between the opening of these two chunks of a file. */
   static boolean isRestoreBetween(long earlier, long later) {
     return earlier > 0 && later - earlier > ID_GAP_MAX;
+  }
+
+  /** Returns the highest known revision of the file, or -1 if none is known. Thread-safe. */
+  long revision() {
+    return revision;
+  }
+
+  /** Whether a restore, or the promotion of a mirror, lies between two revisions of a file. */
+  static boolean isGapBetweenRevisions(long earlier, long later) {
+    return earlier >= 0 && later - earlier > ID_GAP_MAX;
   }
 
   static Failure restoredMeanwhile() {
@@ -298,6 +312,10 @@ public final class ChunkLocationCache {
    * was requested after the last change, as after a restore.
    */
   private void observe(FileLayout layout, long askedNanos) {
+    if (layout.revisions().latest() > revision) {
+      byStart.clear();
+      revision = layout.revisions().latest();
+    }
     boolean fresh = askedNanos > changedNanos;
     long newer = layout.truncations().count() - truncations.count();
     if (newer > 0 || (newer < 0 && fresh)) {

@@ -24,18 +24,28 @@ final class RestoreCheck {
   /** The file's newest chunk when the reader's knowledge was last valid, or 0 if it had none. */
   private final AtomicLong seen;
 
+  /** The file's latest revision at that time, or -1 if it was not known. */
+  private final AtomicLong seenRevision;
+
   RestoreCheck(ClientContext context, ChunkLocationCache chunks) {
     this.context = context;
     this.chunks = chunks;
     this.seen = new AtomicLong(chunks.newest());
+    this.seenRevision = new AtomicLong(chunks.revision());
   }
 
   /** Whether this client has learned of a restore since then. */
   boolean isDue() {
     long before = seen.get();
     long newest = chunks.newest();
-    if (ChunkLocationCache.isRestoreBetween(before, newest)) {
+    long revisionBefore = seenRevision.get();
+    long revision = chunks.revision();
+    if (ChunkLocationCache.isRestoreBetween(before, newest)
+        || ChunkLocationCache.isGapBetweenRevisions(revisionBefore, revision)) {
       return true;
+    }
+    if (revision > revisionBefore) {
+      seenRevision.compareAndSet(revisionBefore, revision);
     }
     if (newest > before) {
       seen.compareAndSet(before, newest);
@@ -50,8 +60,10 @@ final class RestoreCheck {
   CompletableFuture<Long> check(long length) {
     long before = seen.get();
     long newest = chunks.newest();
+    long revisionBefore = seenRevision.get();
+    long revision = chunks.revision();
     if (length == 0) {
-      seen.accumulateAndGet(newest, Math::max);
+      advanceTo(newest, revision);
       return CompletableFuture.completedFuture(length);
     }
     return context.onLoop(
@@ -59,19 +71,49 @@ final class RestoreCheck {
             context
                 .masters()
                 .ask(
-                    new ListChunks(chunks.file(), length - 1, 1, true),
+                    new ListChunks(chunks.file(), length - 1, 1, true).afterSalvage(),
                     MasterReply.Chunks.class,
                     context.deadline())
                 .thenCompose(
                     answer -> {
-                      if (answer.chunks().stream()
-                              .noneMatch(each -> holdsOldEnd(each, length, before))
-                          && !hasTrimmedOldEnd(answer, length, before)) {
+                      if ((ChunkLocationCache.isRestoreBetween(before, newest)
+                              && !hasOldEnd(answer, length, before))
+                          || hasGrownAgain(answer, length, before, revisionBefore)) {
                         return OperationFailed.future(rolledBack(length));
                       }
-                      seen.accumulateAndGet(newest, Math::max);
+                      advanceTo(newest, revision);
                       return CompletableFuture.completedFuture(length);
                     }));
+  }
+
+  private void advanceTo(long newest, long revision) {
+    seen.accumulateAndGet(newest, Math::max);
+    seenRevision.accumulateAndGet(revision, Math::max);
+  }
+
+  /**
+   * Whether the last byte was put into the file after a restore, and not by the salvage. The id of
+   * its chunk does not show that, because a commit or a concat can add a chunk of any age.
+   */
+  private boolean hasGrownAgain(
+      MasterReply.Chunks answer, long length, long newestThen, long revisionThen) {
+    FileLayout layout = answer.layoutOrPlain();
+    Revisions.Entry entry = layout.revisions().at(length);
+    // The first truncation of a promoted copy also leaves a gap. It is reported as a truncation.
+    boolean cutCopy =
+        layout.revisions().origin() != 0
+            && layout.truncations().cuts().stream().anyMatch(cut -> cut.length() == entry.start());
+    boolean salvaged =
+        hasOldEnd(answer, length, newestThen)
+            && answer.chunks().stream().allMatch(each -> each.wasAppendedTo(chunks.file()));
+    return ChunkLocationCache.isGapBetweenRevisions(revisionThen, entry.number())
+        && !cutCopy
+        && !salvaged;
+  }
+
+  private boolean hasOldEnd(MasterReply.Chunks answer, long length, long newestThen) {
+    return answer.chunks().stream().anyMatch(each -> holdsOldEnd(each, length, newestThen))
+        || hasTrimmedOldEnd(answer, length, newestThen);
   }
 
   private static boolean holdsOldEnd(ChunkInfo chunk, long length, long newestThen) {

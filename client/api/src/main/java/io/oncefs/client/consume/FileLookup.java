@@ -10,6 +10,7 @@ import io.oncefs.client.session.SharedChunks;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties.Attribute;
@@ -181,6 +182,7 @@ final class FileLookup {
     return context
         .session()
         .ask(new MasterRequest.ListChunks(id, offset - 1, 1, true), MasterReply.Chunks.class)
+        .thenCompose(this::requireUnedited)
         .thenApply(
             page ->
                 page.chunks().stream()
@@ -191,6 +193,17 @@ final class FileLookup {
                                 && found.number() - each.description().chunk().value()
                                     > RESTORE_GAP_MIN))
         .thenCombine(file().matches(probe.position()), (old, same) -> old && same.orElse(true));
+  }
+
+  /** A listing after an edit may lack a chunk that the measured file had. */
+  private CompletableFuture<MasterReply.Chunks> requireUnedited(MasterReply.Chunks page) {
+    FileLayout layout = page.layoutOrPlain();
+    if (layout.truncations().count() != file().reader().reportedTruncations()) {
+      return Steps.fail(Failure.Kind.TRUNCATED, probe.path() + " was truncated during a lookup");
+    }
+    return layout.firstOffset() == file().measurement().firstOffset()
+        ? completedFuture(page)
+        : Steps.fail(Failure.Kind.TRIMMED, probe.path() + " was trimmed during a lookup");
   }
 
   /** A file is restored if it is marked so, or if it shares chunks with a file that it replaces. */

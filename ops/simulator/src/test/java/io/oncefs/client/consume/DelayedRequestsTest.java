@@ -185,14 +185,16 @@ class DelayedRequestsTest {
     assertEquals(Failure.Kind.ROLLED_BACK, OperationFailed.failureOf(thrown).kind());
   }
 
-  @Test
-  void aTrimOfSalvagedBytesDoesNotFailTheLookupThatComparesThem() {
+  @ParameterizedTest
+  @ValueSource(longs = {1, 3})
+  void aTrimOfSalvagedBytesMakesALookupMeasureAgain(long listed) {
     change(id -> new FileChange.SetModified(id, LOG, 1));
     int backup = cluster.backUp();
     append("new");
     restore(backup);
     append("later");
-    holdNext(request -> request instanceof MasterRequest.ListChunks list && list.offset() == 1);
+    holdNext(
+        request -> request instanceof MasterRequest.ListChunks list && list.offset() == listed);
     CompletableFuture<Probe.Measured> found =
         lookUp(positionAt(4).with(Position.Checksum.of("new".getBytes(UTF_8), 0, 3)));
     Runnable lookup = await(held);
@@ -250,7 +252,8 @@ class DelayedRequestsTest {
   }
 
   private void send(Object request, Runnable call) {
-    if (!toHold.test(request) || !held.complete(call)) {
+    Object plain = request instanceof MasterRequest.Witnessed asked ? asked.query() : request;
+    if (!toHold.test(plain) || !held.complete(call)) {
       call.run();
     }
   }

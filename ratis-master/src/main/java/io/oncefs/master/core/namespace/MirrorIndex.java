@@ -142,6 +142,11 @@ public final class MirrorIndex {
     if (mirror == null) {
       return refusalIfDiverged(file);
     }
+    Refused former =
+        Counters.level(rows).includes(FeatureLevel.V10) ? refusalOfFormerCopy(file) : null;
+    if (former != null) {
+      return former;
+    }
     CopyRow copy = rows.rows(MirrorTables.COPIES).get(file.id());
     return mirror.row().isRunning()
             && copy != null
@@ -150,6 +155,21 @@ public final class MirrorIndex {
                 != null
         ? null
         : readOnly(mirror);
+  }
+
+  /**
+   * Returns the refusal to open a tail in a frozen tree for the copy of an earlier mirror. Such a
+   * copy stays marked as active if its mirror was promoted in a failover.
+   *
+   * <p>Below feature level 10, only the leader may check this, because every version must apply a
+   * logged entry in the same way.
+   */
+  public @Nullable Refused refusalOfFormerCopy(FileRow file) {
+    Enclosing mirror = enclosing(file);
+    CopyRow copy = mirror == null ? null : rows.rows(MirrorTables.COPIES).get(file.id());
+    return mirror != null && copy != null && copy.mirror() != mirror.row().id()
+        ? readOnly(mirror)
+        : null;
   }
 
   private Refused readOnly(Enclosing mirror) {

@@ -13,6 +13,7 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
@@ -177,6 +178,10 @@ public final class ChunkAllocator {
   private Result.@Nullable Refused refusal(FileRow file, int candidates) {
     if (held.containsKey(file.id())) {
       return new Result.Refused(Code.UNAVAILABLE, "another operation is changing " + file.id());
+    }
+    Result.Refused frozen = views.read(rows -> new MirrorIndex(rows).refusalOfFormerCopy(file));
+    if (frozen != null) {
+      return frozen;
     }
     long wait = backoff.waitNanos(file.id(), clock.nanos());
     if (wait > 0) {

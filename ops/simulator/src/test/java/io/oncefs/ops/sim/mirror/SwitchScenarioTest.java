@@ -11,6 +11,7 @@ import io.oncefs.client.core.Failure.Kind;
 import io.oncefs.client.mirror.MirrorProcess;
 import io.oncefs.client.mirror.MirrorSettings;
 import io.oncefs.client.mirror.SiteSwitch;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -34,6 +35,7 @@ import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStatus.Activity;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.mirror.SwitchStage;
+import io.oncefs.protocol.mirror.SwitchStep;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
@@ -111,6 +113,22 @@ class SwitchScenarioTest {
     assertEquals(Kind.PRECONDITION_FAILED, west.failureOf(west.promote("/logs")));
     west.awaitFollowing("/logs");
     assertEquals("x".repeat(30_000), read(west, "/logs/report"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"V9", "V10"})
+  void aFileThatWasBeingCopiedAtAFailoverIsFrozenByTheNextSwitchover(FeatureLevel level) {
+    Site site = new Site(scheduler, 3, level);
+    append(east, "/logs/a", "old");
+    site.follow(east, "/logs", false);
+    site.await(site.promote("/logs"));
+    AppendSession writer = site.writer("/logs/a");
+    MirrorStatus.Details promoted = site.status("/logs").details();
+    SwitchStep freeze = new SwitchStep.Freeze(new SwitchStep.Peer(promoted.cluster(), "/logs", 1));
+    site.change(id -> new MirrorChange(id, "/logs", promoted.id(), List.of(freeze)));
+
+    assertEquals(Kind.READ_ONLY, site.failureOf(writer.append(Slice.of(new byte[1]))));
+    assertEquals("old", read(site, "/logs/a"));
   }
 
   @Test

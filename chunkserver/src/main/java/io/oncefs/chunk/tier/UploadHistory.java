@@ -14,6 +14,9 @@ public final class UploadHistory {
   /** Beyond this number, the locations that have been unused for longest are forgotten. */
   static final int LOCATIONS_MAX = 256;
 
+  /** A restore of the masters raises the numbers of uploads by more than this. */
+  private static final long RESTORE_GAP_MIN = 1L << 31;
+
   private final Storage storage;
 
   /** Keeps the history across restarts. Its calls may block. */
@@ -51,11 +54,16 @@ public final class UploadHistory {
     return storage.read();
   }
 
-  /** Records an upload durably. Call it before the upload begins. */
+  /**
+   * Records an upload durably. Call it before the upload begins. A record from before a restore is
+   * not replaced, because the restored masters may still need it.
+   */
   synchronized void record(TierUpload upload) throws IOException {
     List<TierUpload> kept = new ArrayList<>(List.of(upload));
     for (TierUpload each : storage.read()) {
-      if (!each.tier().name().equals(upload.tier().name()) || !each.wentTo(upload.tier())) {
+      if (!each.tier().name().equals(upload.tier().name())
+          || !each.wentTo(upload.tier())
+          || Math.abs(upload.attempt() - each.attempt()) > RESTORE_GAP_MIN) {
         kept.add(each);
       } else if (each.attempt() >= upload.attempt()) {
         return;

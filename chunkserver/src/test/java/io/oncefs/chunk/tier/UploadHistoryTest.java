@@ -38,7 +38,7 @@ class UploadHistoryTest {
               "bucket" + random.nextInt(2),
               random.nextBoolean() ? "" : "a=b/c/",
               1);
-      long attempt = random.nextLong(Long.MAX_VALUE);
+      long attempt = Long.MAX_VALUE - random.nextLong(1L << 31);
       open().record(new TierUpload(tier, attempt));
       model.merge(tier, attempt, Math::max);
 
@@ -47,6 +47,17 @@ class UploadHistoryTest {
           open().latest().stream()
               .collect(Collectors.toMap(TierUpload::tier, TierUpload::attempt)));
     }
+  }
+
+  @Test
+  void keepsTheLastUploadBeforeEachRestore() throws IOException {
+    Tier tier = new Tier("cold", "", "r", "b", "", 1);
+    long gap = 1L << 32;
+    for (long attempt : new long[] {7, gap + 1, gap + 2, 8, 2 * gap, 6}) {
+      open().record(new TierUpload(tier, attempt));
+    }
+    assertEquals(
+        List.of(2 * gap, gap + 2, 8L), open().latest().stream().map(TierUpload::attempt).toList());
   }
 
   @Test

@@ -97,10 +97,13 @@ final class FinalCheck {
 
   /** Lets one replica vanish, and waits until it is replaced. Only the census can notice that. */
   private void loseReplica() {
-    List<ChunkRow> all =
-        cluster.read(
-            rows ->
-                Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE));
+    if (allChunks().stream().noneMatch(each -> holders(each).size() > 1)) {
+      run.stepWhile(
+          () -> allChunks().stream().anyMatch(this::awaitsSeal),
+          Simulation.WAIT_NANOS_MAX,
+          "the last seals to reach the replicas");
+    }
+    List<ChunkRow> all = allChunks();
     List<ChunkRow> candidates = all.stream().filter(each -> holders(each).size() > 1).toList();
     run.checks().completeUnless(candidates.isEmpty(), Excuse.NO_REPLICATED_CHUNK);
     if (candidates.isEmpty()) {
@@ -118,6 +121,18 @@ final class FinalCheck {
         Simulation.WAIT_NANOS_MAX,
         "the census to notice that " + row.id() + " has vanished from " + victim);
     awaitQuiescence();
+  }
+
+  private List<ChunkRow> allChunks() {
+    return cluster.read(
+        rows -> Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE));
+  }
+
+  private boolean awaitsSeal(ChunkRow row) {
+    return !row.isOpen()
+        && !row.isRemoved()
+        && cluster.servers.stream()
+            .anyMatch(each -> row.isValid(each.id()) && !each.isSealed(row.id()));
   }
 
   private List<SimServer> holders(ChunkRow row) {

@@ -169,6 +169,10 @@ public enum Excuse {
       "a cut, a trim, a deletion or a restore came before the read; the remaining files are checked"
           + " at the end"),
   SEEK_FAILED(Check.SEEK, 25, "a call failed; the run must have had faults or a switchover"),
+  LATE_ORDER_OF_LOST_MASTERS(
+      Check.UNCONFIRMED_RESTORE,
+      5,
+      "an order of the lost masters arrived late; the restored ones must not have repeated it"),
   RESTORE_OUTLASTED_FAULTS(
       Check.LIVE_RESTORE, 80, "the faults kept it waiting; it must complete once they have ended"),
   SWITCHOVER_OUTLASTED_FAULTS(

@@ -13,13 +13,16 @@ import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.coverage.Excuse;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileStatus;
+import io.oncefs.protocol.tier.ImageId;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -63,8 +66,14 @@ public final class RestoreWorkload extends ActorWorkload {
   /** What takes the other workloads' models back, by the number of entries that may be restored. */
   private final NavigableMap<Integer, List<Runnable>> rollbacks = new TreeMap<>();
 
+  /** The objects that the lost masters, but not the restored ones, have ordered to be changed. */
+  private final Set<String> lostOrders = new HashSet<>();
+
   private @Nullable FileId lateFile;
   private String lateEndpoint = "";
+  private boolean restored;
+  private boolean rehearsing;
+  private boolean hadLateOrder;
 
   /**
    * @param others the workloads whose models must follow the restore
@@ -103,6 +112,7 @@ public final class RestoreWorkload extends ActorWorkload {
 
   /** Backs up and restores the masters. The cluster must then settle, and be checked again. */
   public void restore(SimClient client) {
+    cluster.network.onChunkRequest(this::onRequest);
     moveFor(client, 4 * SECOND);
     grow(client, LOST_FILE);
     lateFile = write(client, LATE_FILE, lateContent);
@@ -138,9 +148,9 @@ public final class RestoreWorkload extends ActorWorkload {
     Set<String> archived = archive == null ? Set.of() : archive.names();
     Objects.requireNonNull(rollbacks.floorEntry(entries)).getValue().forEach(Runnable::run);
     rollbacks.clear();
+    restored = true;
     if (!replacesOriginal) {
-      cluster.bucket.onChange(
-          key -> run.anomaly(key + " was changed before the restore was confirmed"));
+      cluster.bucket.onChange(this::onUnconfirmedChange);
     }
     cluster.masters.forEach(SimNode::start);
     if (random.nextInt(3) == 0) {
@@ -149,6 +159,9 @@ public final class RestoreWorkload extends ActorWorkload {
     CompletableFuture<?> early = salvage.appendEarly(client);
     recover(client, lateTier);
     cluster.bucket.onChange(key -> {});
+    if (!replacesOriginal) {
+      checks().completeUnless(hadLateOrder, Excuse.LATE_ORDER_OF_LOST_MASTERS);
+    }
     if (archive != null && !replacesOriginal && !archive.names().equals(archived)) {
       run.anomaly("the archive was changed before the restore was confirmed");
     }
@@ -168,6 +181,32 @@ public final class RestoreWorkload extends ActorWorkload {
     if (lost != null) {
       awaitLastChunk(client, lost.file());
       checkRevision(lost, grow(client, LOST_FILE));
+    }
+  }
+
+  private void onRequest(String from, ChunkRequest request) {
+    if (rehearsing && cluster.masterAddresses.contains(from)) {
+      run.anomaly("a restored master sent " + request + " before any chunkserver had reported");
+    } else if (request instanceof ChunkRequest.UploadImage upload) {
+      onOrder(upload.id());
+    } else if (request instanceof ChunkRequest.DeleteImages delete) {
+      delete.ids().forEach(this::onOrder);
+    }
+  }
+
+  private void onOrder(ImageId object) {
+    if (restored) {
+      lostOrders.remove(object.name());
+    } else {
+      lostOrders.add(object.name());
+    }
+  }
+
+  private void onUnconfirmedChange(String key) {
+    if (lostOrders.contains(key.substring(key.lastIndexOf('/') + 1))) {
+      hadLateOrder = true;
+    } else {
+      run.anomaly(key + " was changed before the restore was confirmed");
     }
   }
 
@@ -291,15 +330,9 @@ public final class RestoreWorkload extends ActorWorkload {
     for (SimServer server : cluster.servers) {
       cluster.masterAddresses.forEach(master -> cluster.network.cut(server.address, master));
     }
-    cluster.network.onChunkRequest(
-        (from, request) -> {
-          if (cluster.masterAddresses.contains(from)) {
-            run.anomaly(
-                "a restored master sent " + request + " before any chunkserver had reported");
-          }
-        });
+    rehearsing = true;
     run.stepFor(4 * SECOND, "the rehearsal");
-    cluster.network.onChunkRequest((from, request) -> {});
+    rehearsing = false;
     cluster.network.heal();
   }
 

@@ -93,7 +93,7 @@ final class ModelReader {
     restart();
   }
 
-  private void restart() {
+  void restart() {
     consumer = null;
     uncommitted.clear();
   }

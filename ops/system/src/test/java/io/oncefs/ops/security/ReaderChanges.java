@@ -348,6 +348,9 @@ final class ReaderChanges {
   /** Bob commits a cursor that also names a file that he may not read. */
   private void forgeCursor() throws IOException {
     reader.catchUp();
+    // An idle consumer does not read its cursor, and the forger must not copy a truncated one.
+    reader.restart();
+    reader.catchUp();
     OnceFs forger = world.bob.fs();
     FileInfo secret =
         world

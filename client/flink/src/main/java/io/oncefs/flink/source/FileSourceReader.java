@@ -39,6 +39,9 @@ final class FileSourceReader<T>
         (fetched, output, progress) -> {
           if (fetched.record() != null) {
             decoder.emit(fetched.record(), output);
+          } else {
+            // Flink has counted this change of position as a record.
+            context.metricGroup().getIOMetricGroup().getNumRecordsInCounter().dec();
           }
           progress.position = fetched.next();
         },

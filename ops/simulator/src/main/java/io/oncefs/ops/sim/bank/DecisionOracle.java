@@ -1,9 +1,12 @@
 package io.oncefs.ops.sim.bank;
 
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.salvage.SalvagedFile;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.master.model.command.RoundMember;
+import io.oncefs.master.model.row.SalvageRow;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange.Concat;
@@ -136,9 +139,23 @@ final class DecisionOracle {
     boolean byRestore =
         (refused.code() == Code.UNAVAILABLE && restored)
             || (refused.message().contains("was truncated") && bank.cluster.rollback.hasHappened())
+            || (restored && isForCutBySalvage(refused))
             || (refused.code() == Code.NOT_FOUND && forgotten.contains(commit.transaction()));
     return bank.checks().excuseIf(bySwitchover, Excuse.REFUSED_BY_SWITCHOVER)
         || bank.checks().excuseIf(byRestore, Excuse.FAILED_BY_RESTORE);
+  }
+
+  /** A salvage cuts off an undecided commit even if the restore has lost no log entry. */
+  private boolean isForCutBySalvage(Result.Refused refused) {
+    return bank.cluster.read(
+        rows ->
+            SalvagedFile.list(rows, 0).files().stream()
+                .map(SalvagedFile::row)
+                .filter(each -> each.kind() == SalvageRow.Kind.CUT)
+                .map(SalvageRow::origin)
+                .filter(new FileTree(rows)::isLive)
+                .map(each -> new FileTree(rows).pathOf(each) + " was truncated")
+                .anyMatch(refused.message()::startsWith));
   }
 
   private CoverageProbe probe(CommitTransaction commit, Result.Refused refused) {

@@ -54,6 +54,11 @@ final class ReplicaViews {
 
   /** Caches the view of a sealed replica. */
   void cacheSealed(ReplicaView view) {
+    if (view.description() == null) {
+      // The store removes such a replica without notice once the floor passes it.
+      invalidate(view.chunk());
+      return;
+    }
     if (sealed.size() >= SEALED_MAX) {
       sealed.clear();
     }

@@ -18,6 +18,7 @@ import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
+import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
@@ -117,6 +118,17 @@ class ReadExecutorTest {
     while (scheduler.step()) {}
     assertInstanceOf(Inspected.class, replies.get(0));
     assertEquals(new FoundRecords(List.of(), true, true, batches + 1), replies.get(1));
+  }
+
+  @Test
+  void anEmptySealIsAbsentOnceTheFloorHasPassedIt() throws StoreException {
+    Inspect inspect = new Inspect(new ChunkId(8));
+    commit(new Change.Seal(inspect.chunk(), Position.ZERO));
+    ChunkReply before = awaitReply(to -> readers.inspect(inspect, to));
+    assertEquals(ReplicaState.SEALED, assertInstanceOf(Inspected.class, before).state());
+    commit(new Change.RaiseFloor(9));
+    ChunkReply after = awaitReply(to -> readers.inspect(inspect, to));
+    assertEquals(ReplicaState.ABSENT, assertInstanceOf(Inspected.class, after).state());
   }
 
   @Test

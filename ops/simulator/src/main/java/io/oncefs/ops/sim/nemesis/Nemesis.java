@@ -67,6 +67,7 @@ public final class Nemesis {
    */
   public long stop() {
     stopped = true;
+    seals.stop();
     cluster.raft.deposeIfPaused();
     cluster.network.heal();
     cluster.network.faults.reset();

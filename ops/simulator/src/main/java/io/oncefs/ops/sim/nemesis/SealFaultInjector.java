@@ -89,6 +89,12 @@ final class SealFaultInjector {
     killFencedUntilNanos = cluster.scheduler.nowNanos() + 2 * SECOND;
   }
 
+  /** Ends the periods in which servers are killed. */
+  void stop() {
+    killFencedUntilNanos = 0;
+    killBeginningUntilNanos = 0;
+  }
+
   private void onFenced(String address) {
     if (cluster.scheduler.nowNanos() < killFencedUntilNanos && random.nextBoolean()) {
       at(address)

@@ -1,12 +1,10 @@
 package io.oncefs.ops.sim.bank;
 
-import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.salvage.SalvagedFile;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.master.model.command.RoundMember;
-import io.oncefs.master.model.row.SalvageRow;
+import io.oncefs.ops.sim.actor.LostAndFound;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange.Concat;
@@ -147,15 +145,8 @@ final class DecisionOracle {
 
   /** A salvage cuts off an undecided commit even if the restore has lost no log entry. */
   private boolean isForCutBySalvage(Result.Refused refused) {
-    return bank.cluster.read(
-        rows ->
-            SalvagedFile.list(rows, 0).files().stream()
-                .map(SalvagedFile::row)
-                .filter(each -> each.kind() == SalvageRow.Kind.CUT)
-                .map(SalvageRow::origin)
-                .filter(new FileTree(rows)::isLive)
-                .map(each -> new FileTree(rows).pathOf(each) + " was truncated")
-                .anyMatch(refused.message()::startsWith));
+    int end = refused.message().indexOf(" was truncated");
+    return end > 0 && LostAndFound.hasCutOf(bank.cluster, refused.message().substring(0, end));
   }
 
   private CoverageProbe probe(CommitTransaction commit, Result.Refused refused) {

@@ -14,6 +14,8 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.command.Command;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.LostAndFound;
 import io.oncefs.ops.sim.actor.PromotedCopy;
@@ -93,6 +95,11 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   /** The names of the inputs that a forced promotion has moved out of the copy. */
   private final Set<String> setAside = new HashSet<>();
 
+  private final Map<RequestId, FileId> createdFiles = new HashMap<>();
+
+  /** The names whose creation a restore has taken back, and a retry has then repeated. */
+  private final Set<String> createdAgain = new HashSet<>();
+
   private @Nullable Log pieces;
   private boolean beganAtOldLevel;
   private boolean drained;
@@ -125,6 +132,18 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
     this.excuses = new RestoreExcuses(this);
     observe(race::logged);
+    observe((command, outcome) -> noteCreation(command, outcome.result()));
+  }
+
+  private void noteCreation(Command command, Result result) {
+    if (command instanceof Command.Change logged
+        && logged.change() instanceof MasterRequest.CreateFile create
+        && result instanceof Result.Entry created) {
+      FileId file = created.status().file();
+      if (!createdFiles.computeIfAbsent(create.request(), request -> file).equals(file)) {
+        createdAgain.add(create.path().substring(create.path().lastIndexOf('/') + 1));
+      }
+    }
   }
 
   @Override
@@ -269,6 +288,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
           log.filter(each -> each.deleted).isPresent()
               || (promoted && setAside.contains(name))
               || wasTakenBack(name)
+              || excuseSecondCreation(name)
               || ((promoted || switches()) && Losses.renamedCopyIn(failure.message()).isPresent());
     } else {
       return false;
@@ -285,6 +305,11 @@ public final class ConsumerWorkload extends SwitchableWorkload {
         && !name.isEmpty()
         && cluster.fileAt(INPUT + "/" + name).isEmpty()
         && cluster.fileAt(BELOW + "/" + name).isEmpty();
+  }
+
+  private boolean excuseSecondCreation(String name) {
+    boolean applies = cluster.rollback.hasHappened() && createdAgain.contains(name);
+    return checks().excuseIf(applies, Excuse.FAILED_BY_RESTORE);
   }
 
   void requireCausedByFaults(Failure failure) {

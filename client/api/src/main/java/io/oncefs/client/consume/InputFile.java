@@ -434,6 +434,17 @@ final class InputFile {
 
   private boolean passCut(Measurement file) {
     long unchanged = position.unchangedBytes(file.length(), file.revisions());
+    if (position.mayDifferBefore(unchanged, file.revisions())) {
+      return skipTo(
+          unchanged,
+          Kind.TRUNCATED,
+          path()
+              + " was read up to offset "
+              + position.offset()
+              + " after it was truncated, but a restore or a failover has taken that back, so it"
+              + " may have unread records before offset "
+              + unchanged);
+    }
     return position.isWithin(file.length(), file.revisions())
         || skipTo(
             unchanged,

@@ -144,6 +144,18 @@ public record Position(
         .reduce(Math.min(length, offset), Math::min);
   }
 
+  /**
+   * Returns whether a restore or a failover may have taken back the revision that was read. Nothing
+   * then says where it began, so bytes before {@link #unchangedBytes} may differ too.
+   */
+  boolean mayDifferBefore(long unchanged, Revisions revisions) {
+    // A promotion or a restore raises the numbers by more than this.
+    long gapMin = 1L << 23;
+    Revisions.Entry next = revisions.at(unchanged + 1);
+    boolean cutLater = next.number() >= revision && next.number() - revision < gapMin;
+    return unchanged > 0 && revisions.at(unchanged).number() < revision && !cutLater;
+  }
+
   /** Returns whether another position in this file follows the same bytes. */
   boolean isAt(Position other) {
     return offset == other.offset && revision == other.revision;

@@ -26,6 +26,7 @@ final class Losses {
 
   private final List<Range> trims = new ArrayList<>();
 
+  private final List<Range> unread = new ArrayList<>();
   private final Set<String> cut = new HashSet<>();
   private final Set<String> removed = new HashSet<>();
 
@@ -47,6 +48,7 @@ final class Losses {
     Losses copy = new Losses();
     copy.trims.addAll(trims);
 
+    copy.unread.addAll(unread);
     copy.cut.addAll(cut);
     copy.removed.addAll(removed);
     return copy;
@@ -54,6 +56,9 @@ final class Losses {
 
   void add(Skip skip) {
     String message = skip.problem();
+    if (message.contains("may have unread records before")) {
+      unread.add(new Range(fileIn(message), 0, skip.offset()));
+    }
     if (message.contains("were trimmed")) {
       trims.add(new Range(fileIn(message), skip.offset(), skip.offset() + skip.length()));
     } else {
@@ -63,6 +68,10 @@ final class Losses {
 
   boolean wasTrimmed(String file, long offset) {
     return trims.stream().anyMatch(each -> each.contains(file, offset));
+  }
+
+  boolean mayBeUnread(String file, long offset) {
+    return unread.stream().anyMatch(each -> each.contains(file, offset));
   }
 
   boolean wasCut(String file) {

@@ -29,8 +29,13 @@ final class RestoreExcuses {
     return false;
   }
 
-  /** Excuses a record that the operator skipped as trimmed, and that the restore brought back. */
+  /** Excuses a trimmed or cut record that the restore brought back, and the operator skipped. */
   boolean excuseTrimmed(String log, long offset) {
+    Losses losses = workload.source().losses();
+    if (workload.cluster.rollback.hasHappened() && losses.mayBeUnread(log, offset)) {
+      workload.checks().excuse(Excuse.CUT_ROLLED_BACK);
+      return true;
+    }
     boolean explained =
         workload.cluster.rollback.hasHappened()
             && workload.source().losses().wasTrimmed(log, offset);

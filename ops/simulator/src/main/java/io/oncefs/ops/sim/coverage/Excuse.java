@@ -133,6 +133,10 @@ public enum Excuse {
       10,
       "a restore took a trim back; the record must have been reported as trimmed"),
 
+  CUT_ROLLED_BACK(
+      Check.CONSUMED_RECORD,
+      5,
+      "a restore took a truncation back; the record must have been reported as possibly unread"),
   REFUSED_BY_SWITCHOVER(
       Check.DISRUPTED_CALL, 25, "the site was read-only; no record may be lost or doubled"),
   FAILED_BY_RESTORE(

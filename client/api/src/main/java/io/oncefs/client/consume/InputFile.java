@@ -441,8 +441,8 @@ final class InputFile {
           path()
               + " was read up to offset "
               + position.offset()
-              + " after it was truncated, but a restore or a failover has taken that back, so it"
-              + " may have unread records before offset "
+              + " after it was truncated. A restore or a failover has undone the truncation, so"
+              + " the file may have unread records before offset "
               + unchanged);
     }
     return position.isWithin(file.length(), file.revisions())

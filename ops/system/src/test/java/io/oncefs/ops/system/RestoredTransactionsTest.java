@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.FileSettings;
@@ -81,6 +82,29 @@ class RestoredTransactionsTest {
       assertEquals("b", readAfter(fs, "/kept", kept));
       assertEquals("b\nc\n", text(fs, "/replaced"));
       assertThrows(Truncated.class, () -> readAfter(fs, "/replaced", replaced));
+    }
+  }
+
+  @Test
+  void theRecordsOfAnUndoneTruncationAreReportedAndCanBeRead() throws Exception {
+    InputPosition afterCut;
+    try (OnceFs fs = cluster.connect()) {
+      fs.create("/log", new FileSettings(1, 1, 0));
+      fs.append("/log", "a\nb\n".getBytes(UTF_8));
+      fs.seal(fs.stat("/log").id());
+      // The clone keeps the chunk, which the truncation would free.
+      fs.clone("/log", "/clone");
+      cluster.backUp();
+      fs.truncate("/log", 0);
+      fs.append("/log", "c\n".getBytes(UTF_8));
+      afterCut = endOf(fs, "/log");
+    }
+    cluster.restore();
+
+    try (OnceFs fs = cluster.connect()) {
+      Truncated stop = assertThrows(Truncated.class, () -> readAfter(fs, "/log", afterCut));
+      assertTrue(stop.getMessage().contains("unread records before offset 2"), stop::getMessage);
+      assertEquals("a", readAfter(fs, "/log", afterCut.atFileStart()));
     }
   }
 

@@ -1,0 +1,102 @@
+package io.oncefs.client.consume;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.protocol.file.Revisions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Compares what a position says about a changed file with the file's contents. */
+class PositionTest {
+  private static final int SEEDS = 5_000;
+  private static final long RESTORE_GAP = 1L << 32;
+
+  /** A file in which every appended character differs from all earlier ones. */
+  private record Version(String text, Revisions revisions) {}
+
+  private static final class History {
+    private final SplittableRandom random;
+    private final List<Version> versions = new ArrayList<>();
+    private Version now = new Version("", Revisions.NONE);
+    private long revision;
+    private char next = 'A';
+
+    History(int seed) {
+      random = new SplittableRandom(seed);
+    }
+
+    void edit() {
+      for (int left = random.nextInt(1, 12); left > 0; left--) {
+        versions.add(now);
+        if (now.text().isEmpty() || random.nextInt(4) > 0) {
+          now = new Version(now.text() + next++, now.revisions());
+        } else {
+          beginRevision(random.nextInt(now.text().length()));
+        }
+      }
+    }
+
+    void restore() {
+      now = versions.get(random.nextInt(versions.size()));
+      revision += RESTORE_GAP;
+      if (random.nextBoolean()) {
+        beginRevision(now.text().length());
+        edit();
+      }
+    }
+
+    Position anyPosition() {
+      return new Position(new Position.Key(1, 1), 1, 0, 0, 0, false, "")
+          .at(random.nextInt(now.text().length() + 1), now.revisions());
+    }
+
+    private void beginRevision(int length) {
+      Revisions.Entry entry = new Revisions.Entry(++revision, length);
+      now = new Version(now.text().substring(0, length), now.revisions().then(entry));
+    }
+  }
+
+  @Test
+  void truncationsAloneGiveNoWarningOfUnreadRecords() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      assertFalse(warnsOrIsExact(seed, false), "seed " + seed);
+    }
+  }
+
+  @Test
+  void afterARestoreTheUnchangedBytesAreExactUnlessThereIsAWarning() {
+    int warnings = 0;
+    for (int seed = 0; seed < SEEDS; seed++) {
+      warnings += warnsOrIsExact(seed, true) ? 1 : 0;
+    }
+    assertTrue(warnings > 0 && warnings < SEEDS / 5, warnings + " warnings");
+  }
+
+  /** Returns whether the position warns. If it does not, its answer must match the contents. */
+  private static boolean warnsOrIsExact(int seed, boolean restores) {
+    History history = new History(seed);
+    history.edit();
+    Position position = history.anyPosition();
+    String read = history.now.text().substring(0, (int) position.offset());
+    history.edit();
+    if (restores) {
+      history.restore();
+    }
+    Version file = history.now;
+    long unchanged = position.unchangedBytes(file.text().length(), file.revisions());
+    if (position.mayDifferBefore(unchanged, file.revisions())) {
+      assertFalse(file.text().startsWith(read), "seed " + seed);
+      return true;
+    }
+    int shared = read.length();
+    while (!file.text().startsWith(read.substring(0, shared))) {
+      shared--;
+    }
+    assertEquals(shared, unchanged, "seed " + seed);
+    return false;
+  }
+}

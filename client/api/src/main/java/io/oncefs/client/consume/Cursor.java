@@ -47,6 +47,8 @@ record Cursor(
   /** Begins the note with the checksum of the position in the line before. */
   private static final String CHECKSUM = CursorNotes.PREFIX + "crc ";
 
+  private static final String CUT = CursorNotes.PREFIX + "cut ";
+
   private static final String VERSION = "1";
   private static final Pattern COMMIT = Pattern.compile("commit ([1-9]\\d*) (-?\\d+)");
 
@@ -98,7 +100,7 @@ record Cursor(
     if (whole.length <= CHECKPOINT_BYTES_MAX) {
       return whole;
     }
-    // The checksums must not lower the number of files that a consumer can have.
+    // The checksums and cuts must not lower the number of files that a consumer can have.
     List<Position> bare = positions.stream().map(each -> each.with(null)).toList();
     return commit(text, new Changes(bare, List.of()), notes, sequence, millis);
   }
@@ -115,6 +117,10 @@ record Cursor(
       Position.Checksum checksum = each.checksum();
       if (checksum != null) {
         text.append(CHECKSUM).append(checksum.text()).append('\n');
+      }
+      Position.Cut cut = each.cut();
+      if (cut != null) {
+        text.append(CUT).append(cut.text()).append('\n');
       }
     }
     text.append(notes.text());
@@ -159,14 +165,16 @@ record Cursor(
           sequence = next;
           millis = Long.parseLong(commit.group(2));
           checkpointBytes = checkpointBytes == 0 ? seenBytes : checkpointBytes;
-        } else if (line.startsWith(CHECKSUM)) {
+        } else if (line.startsWith(CHECKSUM) || line.startsWith(CUT)) {
           Position position = Position.parse(afterKeyword(previous));
           if (position == null) {
             return null;
           }
           positions.put(
               position.key(),
-              position.with(Position.Checksum.parse(line.substring(CHECKSUM.length()))));
+              line.startsWith(CUT)
+                  ? position.withCut(Position.Cut.parse(line.substring(CUT.length())))
+                  : position.with(Position.Checksum.parse(line.substring(CHECKSUM.length()))));
         } else if (line.startsWith(CursorNotes.PREFIX)) {
           notes = notes.read(line, unvouched::add);
         } else if (!apply(line, positions) || positions.size() > POSITIONS_MAX) {

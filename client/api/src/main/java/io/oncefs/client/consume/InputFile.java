@@ -277,7 +277,7 @@ final class InputFile {
             : Probe.Scope.LOCATE_AND_MEASURE;
     Range planned = bound.planned();
     return new Probe(
-        planned == null ? position : planned.to(),
+        planned == null ? position.beforeCut() : planned.to(),
         bound.equals(Bound.NONE) ? 0 : bound.offset(),
         location.path(),
         place() == Place.LISTED ? Probe.Scope.MEASURE : unlisted,
@@ -379,6 +379,12 @@ final class InputFile {
       return;
     }
     invalidate();
+    if (bound.planned() == null) {
+      position =
+          found.salvaged()
+              ? position.beforeCut()
+              : position.withCutChecked(file.length(), file.revisions());
+    }
     if (found.salvaged()) {
       renumber();
     }
@@ -422,7 +428,7 @@ final class InputFile {
     boolean passed =
         restoredLength == 0
             || skipTo(
-                restoredLength,
+                at(restoredLength),
                 Kind.TRUNCATED,
                 path()
                     + " was restored from a snapshot or a copy, so the records before offset "
@@ -436,18 +442,19 @@ final class InputFile {
     long unchanged = position.unchangedBytes(file.length(), file.revisions());
     if (position.mayDifferBefore(unchanged, file.revisions())) {
       return skipTo(
-          unchanged,
+          at(unchanged),
           Kind.TRUNCATED,
           path()
               + " was read up to offset "
               + position.offset()
               + " after it was truncated. A restore or a failover has undone the truncation, so"
               + " the file may have unread records before offset "
-              + unchanged);
+              + unchanged
+              + ", and records that were read already after it");
     }
     return position.isWithin(file.length(), file.revisions())
         || skipTo(
-            unchanged,
+            position.afterCut(unchanged, file.revisions()),
             Kind.TRUNCATED,
             path()
                 + " was read up to offset "
@@ -460,10 +467,12 @@ final class InputFile {
 
   private boolean passCutBound(Measurement file) {
     Range planned = bound.planned();
-    long left =
+    long unchanged =
         planned == null
             ? file.length()
             : planned.to().unchangedBytes(file.length(), file.revisions());
+    boolean isUndone = planned != null && planned.to().mayDifferBefore(unchanged, file.revisions());
+    long left = isUndone ? position.offset() : unchanged;
     if (bound.equals(Bound.NONE) || left >= bound.offset()) {
       return true;
     }
@@ -471,9 +480,9 @@ final class InputFile {
         path()
             + " was to be read up to offset "
             + bound.offset()
-            + ", but was truncated to "
-            + left
-            + " bytes";
+            + (isUndone
+                ? ", but a restore or a failover has replaced bytes before that offset"
+                : ", but was truncated to " + left + " bytes");
     boolean skips =
         problems.skipsLoss(
             new Skip(path(), left, bound.offset() - left, problem, "ending there"),
@@ -487,7 +496,7 @@ final class InputFile {
     long first = Math.min(file.firstOffset(), bound.offset());
     return position.offset() >= first
         || skipTo(
-            first,
+            at(first),
             Kind.TRIMMED,
             "the bytes of "
                 + path()
@@ -498,9 +507,9 @@ final class InputFile {
                 + " were trimmed before they were read");
   }
 
-  private boolean skipTo(long offset, Kind kind, String problem) {
-    boolean skips = problems.skipsLoss(upTo(offset, problem), kind, offset);
-    position = skips ? at(offset) : position;
+  private boolean skipTo(Position next, Kind kind, String problem) {
+    boolean skips = problems.skipsLoss(upTo(next.offset(), problem), kind, next.offset());
+    position = skips ? next : position;
     return skips;
   }
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     read
  * @param name the file's last known path below the input; empty if the input is the file itself
  * @param checksum that of the last bytes that were read; null if no record has led to the offset
+ * @param cut set from the skip of a truncation until the position moves again; the checksum is then
+ *     null
  */
 public record Position(
     Key key,
@@ -26,7 +28,9 @@ public record Position(
     long sinceMillis,
     boolean complete,
     String name,
-    @Nullable Checksum checksum) {
+    @Nullable Checksum checksum,
+    @Nullable Cut cut) {
+  private static final String CUT = "cut:";
 
   /** Creates a position without a checksum. */
   public Position(
@@ -37,7 +41,7 @@ public record Position(
       long sinceMillis,
       boolean complete,
       String name) {
-    this(key, originalId, offset, revision, sinceMillis, complete, name, null);
+    this(key, originalId, offset, revision, sinceMillis, complete, name, null, null);
   }
 
   /**
@@ -65,6 +69,26 @@ public record Position(
         throw new NumberFormatException("a checksum is malformed");
       }
       return new Checksum(count, Integer.parseUnsignedInt(fields[1], 16));
+    }
+  }
+
+  /**
+   * How far a file had been read before it was truncated. If a restore or a failover undoes the
+   * truncation, the reader continues there, so that it repeats no record.
+   */
+  public record Cut(long offset, long revision, @Nullable Checksum checksum) {
+    String text() {
+      return offset + ":" + revision + (checksum == null ? "" : ":" + checksum.text());
+    }
+
+    static Cut parse(String text) {
+      String[] fields = text.split(":", 3);
+      long offset = Long.parseLong(fields[0]);
+      if (fields.length < 2 || offset < 1) {
+        throw new NumberFormatException("a cut is malformed");
+      }
+      return new Cut(
+          offset, Long.parseLong(fields[1]), fields.length == 2 ? null : Checksum.parse(fields[2]));
     }
   }
 
@@ -111,22 +135,60 @@ public record Position(
   }
 
   Position since(long millis) {
-    return new Position(key, originalId, offset, revision, millis, complete, name, checksum);
+    return new Position(key, originalId, offset, revision, millis, complete, name, checksum, cut);
   }
 
   Position withComplete(boolean newComplete) {
     return new Position(
-        key, originalId, offset, revision, sinceMillis, newComplete, name, checksum);
+        key, originalId, offset, revision, sinceMillis, newComplete, name, checksum, cut);
   }
 
   Position foundAs(Key newKey, String newName) {
     return new Position(
-        newKey, originalId, offset, revision, sinceMillis, complete, newName, checksum);
+        newKey, originalId, offset, revision, sinceMillis, complete, newName, checksum, cut);
   }
 
+  /** Returns this position with another checksum, and without a cut. */
   Position with(@Nullable Checksum newChecksum) {
     return new Position(
-        key, originalId, offset, revision, sinceMillis, complete, name, newChecksum);
+        key, originalId, offset, revision, sinceMillis, complete, name, newChecksum, null);
+  }
+
+  Position withCut(Cut newCut) {
+    return new Position(
+        key, originalId, offset, revision, sinceMillis, complete, name, null, newCut);
+  }
+
+  /** Returns the position after the unchanged bytes of a file that has lost some that were read. */
+  Position afterCut(long unchanged, Revisions revisions) {
+    Position moved = at(unchanged, revisions);
+    // Without a new revision, later appends could not be told from bytes that have returned.
+    return revisions.at(unchanged + 1).number() > revision
+        ? moved.withCut(new Cut(offset, revision, checksum))
+        : moved;
+  }
+
+  /** Returns the position from which a truncation was skipped, or this one if it has no cut. */
+  Position beforeCut() {
+    return cut == null
+        ? this
+        : new Position(
+            key,
+            originalId,
+            cut.offset(),
+            cut.revision(),
+            sinceMillis,
+            false,
+            name,
+            cut.checksum(),
+            null);
+  }
+
+  /** Returns this position if the file is still cut here, and otherwise {@link #beforeCut}. */
+  Position withCutChecked(long length, Revisions revisions) {
+    return isWithin(length, revisions) && beforeCut().unchangedBytes(length, revisions) == offset
+        ? this
+        : beforeCut();
   }
 
   /**
@@ -174,7 +236,9 @@ public record Position(
         Long.toString(offset),
         Long.toString(revision),
         Long.toString(sinceMillis),
-        (complete ? "complete" : "open") + (checksum == null ? "" : ":" + checksum.text()),
+        (complete ? "complete" : "open")
+            + (checksum == null ? "" : ":" + checksum.text())
+            + (cut == null ? "" : ":" + CUT + cut.text()),
         "/" + name);
   }
 
@@ -188,6 +252,7 @@ public record Position(
     if (!state[0].equals("complete") && !state[0].equals("open")) {
       return null;
     }
+    boolean isCut = state.length > 1 && state[1].startsWith(CUT);
     try {
       Position parsed =
           new Position(
@@ -198,7 +263,8 @@ public record Position(
               Long.parseLong(fields[5]),
               state[0].equals("complete"),
               fields[7].substring(1),
-              state.length == 1 ? null : Checksum.parse(state[1]));
+              state.length == 1 || isCut ? null : Checksum.parse(state[1]),
+              isCut ? Cut.parse(state[1].substring(CUT.length())) : null);
       return parsed.offset < 0 ? null : parsed;
     } catch (NumberFormatException malformed) {
       return null;

@@ -114,7 +114,8 @@ class CursorTest {
               names.get(random.nextInt(names.size())),
               random.nextBoolean()
                   ? null
-                  : new Position.Checksum(1 + random.nextInt(256), random.nextInt()));
+                  : new Position.Checksum(1 + random.nextInt(256), random.nextInt()),
+              null);
       assertEquals(moved, Position.parse(moved.text()));
       model.remove(dropped);
       model.put(moved.key(), moved);

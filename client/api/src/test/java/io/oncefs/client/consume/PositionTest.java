@@ -2,6 +2,7 @@ package io.oncefs.client.consume;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.protocol.file.Revisions;
@@ -16,7 +17,19 @@ class PositionTest {
   private static final long RESTORE_GAP = 1L << 32;
 
   /** A file in which every appended character differs from all earlier ones. */
-  private record Version(String text, Revisions revisions) {}
+  private record Version(String text, Revisions revisions) {
+    int sharedWith(String read) {
+      int shared = read.length();
+      while (!text.startsWith(read.substring(0, shared))) {
+        shared--;
+      }
+      return shared;
+    }
+
+    Position check(Position position) {
+      return position.withCutChecked(text.length(), revisions);
+    }
+  }
 
   private static final class History {
     private final SplittableRandom random;
@@ -76,6 +89,57 @@ class PositionTest {
     assertTrue(warnings > 0 && warnings < SEEDS / 5, warnings + " warnings");
   }
 
+  @Test
+  void aSkippedTruncationThatIsUndoneRepeatsNothing() {
+    int returns = 0;
+    for (int seed = 0; seed < SEEDS; seed++) {
+      History history = new History(seed);
+      history.edit();
+      Position first = history.anyPosition().with(new Position.Checksum(1, seed));
+      String read = history.now.text().substring(0, (int) first.offset());
+      history.edit();
+      long unchanged = first.unchangedBytes(history.now.text().length(), history.now.revisions());
+      if (unchanged == first.offset()) {
+        continue;
+      }
+      Position skipped = stored(first.afterCut(unchanged, history.now.revisions()));
+      assertEquals(skipped, history.now.check(skipped), "seed " + seed);
+
+      history.restore();
+      Position resumed = history.now.check(skipped);
+      if (resumed.isWithin(history.now.text().length(), history.now.revisions())) {
+        assertEquals(history.now.sharedWith(read), resumed.offset(), "seed " + seed);
+        returns += resumed.equals(first) ? 1 : 0;
+      }
+    }
+    assertTrue(returns > 0);
+  }
+
+  @Test
+  void withoutRevisionsTheBytesAfterASkippedTruncationAreNew() {
+    Position read = new Position(new Position.Key(1, 1), 1, 8, 0, 0, false, "");
+    assertEquals(2, read.afterCut(2, Revisions.NONE).withCutChecked(9, Revisions.NONE).offset());
+  }
+
+  @Test
+  void theStoredFormOfACutKeepsOpening() {
+    assertEquals(
+        "1 2 2 8 1 0 open:4:ff /a",
+        Position.parse("1 2 2 4 0 0 open:cut:8:1:4:ff /a").beforeCut().text());
+    for (String each : List.of("", "8", "0:1", "8:x", "8:1:4")) {
+      assertNull(Position.parse("1 2 2 4 0 0 open:cut:" + each + " /a"), each);
+    }
+  }
+
+  /** Passes a position through its text and through a cursor. */
+  private static Position stored(Position position) {
+    Cursor.Header header = new Cursor.Header(Framing.LINES, "c", "..");
+    List<Position> parsed = List.of(Position.parse(position.text()));
+    return Cursor.parse(Cursor.checkpoint(header, CursorNotes.NONE, parsed, 1, 0))
+        .positions()
+        .get(0);
+  }
+
   /** Returns whether the position warns. If it does not, its answer must match the contents. */
   private static boolean warnsOrIsExact(int seed, boolean restores) {
     History history = new History(seed);
@@ -92,11 +156,7 @@ class PositionTest {
       assertFalse(file.text().startsWith(read), "seed " + seed);
       return true;
     }
-    int shared = read.length();
-    while (!file.text().startsWith(read.substring(0, shared))) {
-      shared--;
-    }
-    assertEquals(shared, unchanged, "seed " + seed);
+    assertEquals(file.sharedWith(read), unchanged, "seed " + seed);
     return false;
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.ConsumerOptions;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.InputPosition;
+import io.oncefs.client.InputRange;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.RecordInput;
 import io.oncefs.client.RecordReader;
@@ -19,13 +20,15 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a metadata restore also rolls back the small transactions in open chunks. */
+/** Tests producers and readers after a metadata restore has rolled back commits and edits. */
 @Tag("long")
 class RestoredTransactionsTest {
   private RestorableCluster cluster;
@@ -88,6 +91,7 @@ class RestoredTransactionsTest {
   @Test
   void theRecordsOfAnUndoneTruncationAreReportedAndCanBeRead() throws Exception {
     InputPosition afterCut;
+    InputRange planned;
     try (OnceFs fs = cluster.connect()) {
       fs.create("/log", new FileSettings(1, 1, 0));
       fs.append("/log", "a\nb\n".getBytes(UTF_8));
@@ -98,6 +102,7 @@ class RestoredTransactionsTest {
       fs.truncate("/log", 0);
       fs.append("/log", "c\n".getBytes(UTF_8));
       afterCut = endOf(fs, "/log");
+      planned = fs.records("/log", ConsumerOptions.DEFAULT).follow(List.of()).plan(100, 100).get(0);
     }
     cluster.restore();
 
@@ -105,7 +110,48 @@ class RestoredTransactionsTest {
       Truncated stop = assertThrows(Truncated.class, () -> readAfter(fs, "/log", afterCut));
       assertTrue(stop.getMessage().contains("unread records before offset 2"), stop::getMessage);
       assertEquals("a", readAfter(fs, "/log", afterCut.atFileStart()));
+
+      RecordReader task = fs.records("/log", ConsumerOptions.DEFAULT).reader();
+      task.assign(planned);
+      assertThrows(Truncated.class, () -> task.poll(Duration.ZERO));
     }
+  }
+
+  @Test
+  void aReaderThatHasSkippedAnUndoneTruncationRepeatsNothing() throws Exception {
+    Map<String, InputPosition> skipped = new TreeMap<>();
+    try (OnceFs fs = cluster.connect()) {
+      for (String each : List.of("/restored", "/salvaged", "/cut")) {
+        fs.create(each, new FileSettings(1, 1, 0));
+      }
+      fs.append("/cut", "a\n".getBytes(UTF_8));
+      skipped.put("/cut", readAndSkipCut(fs, "/cut"));
+      fs.append("/restored", "a\n".getBytes(UTF_8));
+      cluster.backUp();
+      fs.append("/salvaged", "a\n".getBytes(UTF_8));
+      for (String each : List.of("/restored", "/salvaged")) {
+        skipped.put(each, readAndSkipCut(fs, each));
+      }
+    }
+    cluster.restore();
+
+    try (OnceFs fs = cluster.connect()) {
+      for (String each : skipped.keySet()) {
+        fs.append(each, "b\n".getBytes(UTF_8));
+        assertEquals(each.equals("/cut") ? "b\n" : "a\nb\n", text(fs, each));
+        assertEquals("b", readAfter(fs, each, skipped.get(each)), each);
+      }
+    }
+  }
+
+  private static InputPosition readAndSkipCut(OnceFs fs, String path) throws IOException {
+    RecordReader reader = fs.records(path, ConsumerOptions.DEFAULT.skipLost(true)).reader();
+    reader.assign(endOf(fs, path), Long.MAX_VALUE);
+    fs.clone(path, path + "-clone");
+    fs.truncate(path, 0);
+    assertEquals(List.of(), reader.poll(Duration.ZERO));
+    assertEquals(0, reader.positions().get(0).offset());
+    return InputPosition.parse(reader.positions().get(0).toString());
   }
 
   private static InputPosition endOf(OnceFs fs, String path) throws IOException {

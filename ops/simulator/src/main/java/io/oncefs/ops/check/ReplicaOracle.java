@@ -40,6 +40,11 @@ public final class ReplicaOracle {
    */
   private final Set<ChunkId> applied = new HashSet<>();
 
+  /** The chunks that lost masters had sealed before their first batch. */
+  private final Set<ChunkId> lostEmptySeals = new HashSet<>();
+
+  private boolean hadLateEmptySeal;
+
   /** Records a unit that is durable on this store. */
   public void committed(StoreId store, WriteUnit unit) {
     for (Change each : unit.changes()) {
@@ -98,9 +103,13 @@ public final class ReplicaOracle {
   }
 
   private void sealed(StoreId store, Change.Seal seal) {
+    boolean isLate = lostEmptySeals.contains(seal.chunk()) && !isDecided(seal.chunk());
     decided(seal.chunk(), seal.at());
     if (seal.at().lsn() > 0) {
       applied.add(seal.chunk());
+    } else if (isLate) {
+      hadLateEmptySeal = true;
+      forgetSeal(seal.chunk());
     }
     history(seal.chunk()).durableLsn.put(store, seal.at().lsn());
   }
@@ -156,7 +165,20 @@ public final class ReplicaOracle {
 
   /** Allows another seal of a chunk. */
   public void forgetSeal(ChunkId chunk) {
+    if (Position.ZERO.equals(history(chunk).sealedAt)) {
+      lostEmptySeals.add(chunk);
+    }
     history(chunk).sealedAt = null;
+  }
+
+  /** Returns whether a restore has lost a seal before a chunk's first batch. */
+  public boolean hasLostEmptySeal() {
+    return !lostEmptySeals.isEmpty();
+  }
+
+  /** Returns whether a replica has applied such a seal after the restore. */
+  public boolean hadLateEmptySeal() {
+    return hadLateEmptySeal;
   }
 
   /**

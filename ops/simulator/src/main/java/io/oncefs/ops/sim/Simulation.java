@@ -151,6 +151,9 @@ public final class Simulation implements ActorWorkload.Run {
         nemeses.forEach(this::restoreAdminState);
         new FinalCheck(this, targets, scratches, tailed, applications).run();
       }
+      if (cluster.oracle.hasLostEmptySeal()) {
+        checks.completeUnless(cluster.oracle.hadLateEmptySeal(), Excuse.LATE_EMPTY_SEAL);
+      }
     } catch (RuntimeException | Error failed) {
       recordFailure("the run ended", failed);
     }

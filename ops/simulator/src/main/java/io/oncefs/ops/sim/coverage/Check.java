@@ -40,6 +40,7 @@ public enum Check {
   HELD_RECORD("a record that was acknowledged under a hold was readable and held at the end"),
   LOCKED_KEY("the key of a locked file could be destroyed only after the lock had ended"),
   UNCONFIRMED_RESTORE("no bucket changed before a restore was confirmed"),
+  LOST_EMPTY_SEAL("no replica applied an empty seal after a restore had lost it"),
   LIVE_RESTORE("a restore and its salvage completed under faults and load"),
   LIVE_SWITCHOVER("a workload was switched to another site and back under faults");
 

@@ -179,7 +179,7 @@ public enum Excuse {
       "an order of the lost masters arrived late; the restored ones must not have repeated it"),
   LATE_EMPTY_SEAL(
       Check.LOST_EMPTY_SEAL,
-      50,
+      20,
       "the lost masters' seal arrived late; the chunk must have no acknowledged append"),
   RESTORE_OUTLASTED_FAULTS(
       Check.LIVE_RESTORE, 80, "the faults kept it waiting; it must complete once they have ended"),

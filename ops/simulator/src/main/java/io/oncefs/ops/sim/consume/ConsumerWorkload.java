@@ -100,6 +100,9 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   /** The names whose creation a restore has taken back, and a retry has then repeated. */
   private final Set<String> createdAgain = new HashSet<>();
 
+  /** The new path of each file that a logged rename has moved, by its former path. */
+  private final Map<String, String> renames = new HashMap<>();
+
   private @Nullable Log pieces;
   private boolean beganAtOldLevel;
   private boolean drained;
@@ -133,6 +136,29 @@ public final class ConsumerWorkload extends SwitchableWorkload {
     this.excuses = new RestoreExcuses(this);
     observe(race::logged);
     observe((command, outcome) -> noteCreation(command, outcome.result()));
+    observe((command, outcome) -> noteRename(command, outcome.result()));
+  }
+
+  private void noteRename(Command command, Result result) {
+    if (command instanceof Command.Change logged
+        && logged.change() instanceof MasterRequest.Rename rename
+        && result instanceof Result.Entry) {
+      renames.put(rename.from(), rename.to());
+    }
+  }
+
+  /**
+   * Returns the name under which consumers could see a hidden file until a restore took its rename
+   * back, or the empty string.
+   */
+  String nameBeforeRestore(String hiddenPath) {
+    return cluster.rollback.hasHappened()
+        ? Losses.fileIn(renames.getOrDefault(hiddenPath, ""))
+        : "";
+  }
+
+  boolean wasTruncated(String name) {
+    return logs.stream().anyMatch(each -> each.name.equals(name) && each.truncations > 0);
   }
 
   private void noteCreation(Command command, Result result) {

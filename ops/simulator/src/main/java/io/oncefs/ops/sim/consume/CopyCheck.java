@@ -90,13 +90,20 @@ final class CopyCheck {
     String name = Losses.fileIn(file.path());
     int size = pipeline.records().size();
     byte[] content = read(file);
+    String formerName = name.isEmpty() ? workload.nameBeforeRestore(file.path()) : "";
+    boolean wasVisible =
+        run.checks()
+            .excuseIf(
+                !formerName.isEmpty()
+                    && all.stream().anyMatch(each -> each.originalId() == file.originalId()),
+                Excuse.INPUT_HIDDEN_AGAIN);
     Set<Copied> present = new HashSet<>();
     for (int at = 0; at + size <= content.length; at += size) {
       String label = pipeline.records().labelAt(content, at);
       Copied expected = new Copied(file.originalId(), file.firstOffset() + at, label);
       require(
           name.isEmpty()
-              ? !all.contains(expected)
+              ? wasVisible || !all.contains(expected)
               : all.contains(expected) || workload.excuses.excuseTrimmed(name, expected.offset()),
           expected
               + " of "
@@ -123,11 +130,14 @@ final class CopyCheck {
           offsets.contains(offset) || pipeline.losses().wasTrimmed(name, offset),
           "the trimmed record at " + offset + " of " + file.path() + " was skipped silently");
     }
+    // A consumer stops watching a file that has left its input, so it need not notice a later cut.
+    boolean mayLackRecords =
+        wasVisible
+            ? pipeline.losses().wasCut(formerName) || workload.wasTruncated(formerName)
+            : pipeline.losses().wasCut(name);
     for (Copied each : copied) {
       require(
-          each.offset() < file.firstOffset()
-              || present.contains(each)
-              || pipeline.losses().wasCut(name),
+          each.offset() < file.firstOffset() || present.contains(each) || mayLackRecords,
           each + " was copied and then cut from " + file.path() + ", which was not reported");
     }
   }

@@ -94,6 +94,11 @@ public enum Excuse {
       Check.CONSUMED_FILE,
       10,
       "a trimmed copy or restored file has its hidden name; the consumer must ignore its records"),
+  INPUT_HIDDEN_AGAIN(
+      Check.CONSUMED_FILE,
+      5,
+      "a restore took back the rename that published an input; it must still have its copied"
+          + " records, unless it was cut"),
   INPUT_NEVER_LISTED(
       Check.CONSUMED_FILE,
       25,

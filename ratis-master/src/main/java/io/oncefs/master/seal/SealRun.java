@@ -286,11 +286,14 @@ final class SealRun {
         SEARCH_TIMEOUT_NANOS,
         CallListener.of(
             reply -> {
-              if (reply instanceof ChunkReply.FoundRecords found) {
-                propose(
-                    at, valid, found.results().isEmpty() ? -1 : found.results().get(0).offset());
-              } else {
+              if (!(reply instanceof ChunkReply.FoundRecords found)) {
                 onSearchFailed(reply.toString());
+              } else if (!found.results().isEmpty()) {
+                propose(at, valid, found.results().get(0).offset());
+              } else if (uncommitted.hasForgottenCommit(informed, at, found.nextLsn())) {
+                onSearchFailed(informed + " has restarted since it was fenced");
+              } else {
+                propose(at, valid, -1);
               }
             },
             (failure, detail) -> onSearchFailed(failure.describe(detail))));

@@ -48,6 +48,15 @@ final class UncommittedPartsFinder {
     return before;
   }
 
+  /**
+   * Returns whether a search for rounds has ended before a commit that the replica reported when it
+   * was fenced. A replica can forget its last commit in a restart. That batch may be a round, which
+   * neither the search nor {@link #beforeUndecided} would show.
+   */
+  boolean hasForgottenCommit(StoreId store, Position at, long searchedLsn) {
+    return searchedLsn < Math.min(at.lsn(), Objects.requireNonNull(replies.get(store)).committed());
+  }
+
   /** Returns the request for the first committed round of a chunk at or after an LSN. */
   static ChunkRequest firstRoundFrom(ChunkId chunk, long lsn) {
     return new ChunkRequest.FindRecords(

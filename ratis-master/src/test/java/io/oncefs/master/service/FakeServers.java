@@ -10,6 +10,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.RangeDigests;
+import io.oncefs.protocol.TimeMarks;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.ChunkCalls;
@@ -61,6 +62,8 @@ public final class FakeServers implements ChunkCalls {
 
   private final Map<StoreId, TreeMap<ChunkId, Long>> held = new HashMap<>();
   private final Set<ChunkId> open = new HashSet<>();
+  private final Set<ChunkId> forgetting = new HashSet<>();
+  private final Set<ChunkId> undecided = new HashSet<>();
   private final Map<ChunkId, Fragment> fragments = new HashMap<>();
   private final List<Received> received = new ArrayList<>();
 
@@ -222,6 +225,34 @@ public final class FakeServers implements ChunkCalls {
     }
   }
 
+  /**
+   * Makes the chunk's last batch a round of transactions. Its replicas restart just before the
+   * first search for rounds, and forget that the round was committed.
+   */
+  void forgetRoundAtFirstSearch(ChunkId chunk) {
+    forgetting.add(chunk);
+  }
+
+  private ChunkReply openFence(StoreId store, ChunkId chunk, long lsn) {
+    Generation generation = generations.get(store);
+    return undecided.contains(chunk)
+        ? new ChunkReply.Fenced(
+            store, generation, false, at(lsn), lsn - 1, 0, at(lsn - 1), TimeMarks.NONE)
+        : new ChunkReply.Fenced(store, generation, false, at(lsn), lsn);
+  }
+
+  private ChunkReply findRounds(StoreId store, ChunkId chunk) {
+    if (forgetting.remove(chunk)) {
+      undecided.add(chunk);
+    }
+    long committed = prepared.getOrDefault(chunk, 0L) - (undecided.contains(chunk) ? 1 : 0);
+    return new ChunkReply.FoundRecords(
+        List.of(),
+        true,
+        false,
+        held.getOrDefault(store, new TreeMap<>()).getOrDefault(chunk, committed));
+  }
+
   private void answer(StoreId store, ChunkRequest request, CallListener<ChunkReply> listener) {
     received.add(new Received(store, request));
     ChunkReply reply = new ChunkReply.Done();
@@ -236,7 +267,7 @@ public final class FakeServers implements ChunkCalls {
       Long sealed = held.getOrDefault(store, new TreeMap<>()).get(fence.chunk());
       reply =
           sealed == null
-              ? new ChunkReply.Fenced(store, generations.get(store), false, at(lsn), lsn)
+              ? openFence(store, fence.chunk(), lsn)
               : new ChunkReply.Fenced(store, generations.get(store), true, at(sealed), sealed);
     } else if (request instanceof ChunkRequest.Sealed && diverged.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.DIVERGED, 0, "another digest");
@@ -249,8 +280,8 @@ public final class FakeServers implements ChunkCalls {
       reply = keyProbes.apply(probe);
     } else if (request instanceof ChunkRequest.ListTierCredentials) {
       reply = new ChunkReply.Texts(tierCredentials, tierUploads);
-    } else if (request instanceof ChunkRequest.FindRecords) {
-      reply = new ChunkReply.FoundRecords(List.of(), true, false, 0);
+    } else if (request instanceof ChunkRequest.FindRecords find) {
+      reply = findRounds(store, find.chunk());
     }
     if (request instanceof ChunkRequest.Verify && busy.contains(store)) {
       reply = new ChunkReply.Refused(ChunkReply.Refused.Code.UNAVAILABLE, 0, "stopping");

@@ -15,11 +15,13 @@ import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.log.codec.EntryCodec;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.LogEntry;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
@@ -102,6 +104,19 @@ class RestoredTest {
     cluster.runUntil(pending::isDone);
     assertEquals(at(7), cluster.describe(tail).sealedAt());
     assertEquals(List.of(store(spare)), valid());
+  }
+
+  @Test
+  void cutsALostRoundWhoseReplicaRestartsBetweenTheFenceAndTheSearch() {
+    cluster.advance(3_000);
+    ChunkInfo tail = cluster.tailAt("/round", 7);
+    IntStream.rangeClosed(1, 4).forEach(each -> cluster.servers.empty(store(each)));
+    cluster.servers.forgetRoundAtFirstSearch(tail.description().chunk());
+    restore();
+    cluster.advance(60_000);
+    FileRow file = read(rows -> new FileTree(rows).existing(tail.description().file()));
+    assertFalse(file.openTail());
+    assertEquals(at(6).length(), file.sealedLength());
   }
 
   @Test

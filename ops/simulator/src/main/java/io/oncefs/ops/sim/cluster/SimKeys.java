@@ -45,6 +45,10 @@ public final class SimKeys implements KeyService {
         .removeIf(each -> each.name().equals(kept.name()) && each.number() < kept.number());
   }
 
+  public boolean isErased(KeyVersion key) {
+    return !versions.containsKey(key);
+  }
+
   private Map<String, SecretKey> reach(KeyVersion key) throws KeyUnavailable {
     Map<String, SecretKey> wrapped = versions.get(key);
     if (wrapped == null || bucket.hits(SimBucket.BucketFault.KEYS_DOWN)) {

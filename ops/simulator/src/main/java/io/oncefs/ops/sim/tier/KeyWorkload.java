@@ -110,6 +110,24 @@ final class KeyWorkload extends ActorWorkload {
     return key;
   }
 
+  /**
+   * Rotates each key whose current version is erased, as the manual says. Only a restore, which
+   * takes rotations back, can leave a key in that state.
+   */
+  void repeatLostRotations(SimClient client) {
+    for (String name : KEYS) {
+      Optional<KeyVersion> current =
+          cluster.read(rows -> Optional.ofNullable(new KeyIndex(rows).current(name)));
+      if (current.filter(cluster.keys::isErased).isPresent()) {
+        Checks.invariant(
+            cluster.read(rows -> new ChunkIndex(rows).hasRestoredChunks()),
+            "the current version of the key %s was erased",
+            name);
+        rotate(client, name);
+      }
+    }
+  }
+
   private void until(BooleanSupplier condition, String what) {
     for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
       Checks.invariant(seconds < WAIT_SECONDS_MAX, "waited in vain for %s", what);

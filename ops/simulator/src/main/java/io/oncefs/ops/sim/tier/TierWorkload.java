@@ -268,6 +268,7 @@ public final class TierWorkload extends ActorWorkload {
       if (withLocks && cluster.read(Counters::level).includes(FeatureLevel.V10)) {
         keys.destroyLockedKey(client, tier);
       }
+      keys.repeatLostRotations(client);
       KeyedCopies copies = new KeyedCopies(cluster, run, tier);
       copies.setUp(client);
       copies.settle(client);

@@ -36,6 +36,8 @@ import java.util.stream.Stream;
  * still held, also after a restore. Retention must then be able to empty the trees.
  */
 public final class LockWorkload extends SwitchableWorkload {
+  public static final String TOP = "/locks";
+
   static final FileOptions OPTIONS = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
 
   /** Has a hold for the whole run, as soon as the feature level permits one. */
@@ -61,7 +63,7 @@ public final class LockWorkload extends SwitchableWorkload {
    * @param jumpsClock whether the wall clock of one server may jump ahead by a year
    */
   public LockWorkload(SimCluster cluster, Run run, int attempts, boolean jumpsClock) {
-    super(cluster, run, 4 * attempts, "/locks");
+    super(cluster, run, 4 * attempts, TOP);
     this.jumpsClock = jumpsClock;
     LockOracle.watch(cluster, run);
   }
@@ -103,6 +105,11 @@ public final class LockWorkload extends SwitchableWorkload {
   long newRecord() {
     lastRecord = Math.max(lastRecord + 1, cluster.scheduler.nowNanos());
     return lastRecord;
+  }
+
+  /** Returns the bytes of a record that a writer begins to store at this time. */
+  public static Slice recordAt(long nanos) {
+    return Eraser.bytesOf(nanos);
   }
 
   static boolean hasHold(SimCluster site) {

@@ -13,6 +13,7 @@ import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.consume.ConsumerWorkload;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.coverage.Excuse;
+import io.oncefs.ops.sim.lock.LockWorkload;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -159,10 +160,13 @@ final class CheckedMirror {
 
   /**
    * An attempt may succeed just after the promotion. The consumer's files get an empty record,
-   * because a byte would break their format.
+   * because a byte would break their format. Locked files get one that shows its age.
    */
   private Slice strayRecord(FileId file) {
     String path = target.read(rows -> String.valueOf(new FileTree(rows).pathOf(file)));
+    if (path.startsWith(root + LockWorkload.TOP)) {
+      return LockWorkload.recordAt(target.scheduler.nowNanos());
+    }
     return path.startsWith(root + ConsumerWorkload.TOP) ? Slice.EMPTY : Slice.of(new byte[] {1});
   }
 

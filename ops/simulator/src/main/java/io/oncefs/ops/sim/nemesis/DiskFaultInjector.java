@@ -9,6 +9,7 @@ import io.oncefs.master.core.chunks.Stripe;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.row.ChunkRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,22 +92,31 @@ final class DiskFaultInjector {
    * whether there was one.
    */
   boolean damageByte() {
-    List<Runnable> candidates = new ArrayList<>();
+    List<BooleanSupplier> candidates = new ArrayList<>();
     for (ChunkRow each : rows()) {
       ChunkRow.Decision decision = each.decision();
       if (decision != null && decision.at().length() > 0 && !each.isFragment()) {
         List<SimServer> intact =
             cluster.servers.stream().filter(it -> holdsIntact(it, each.id(), decision)).toList();
         if (intact.size() > 1) {
-          long length = decision.at().length();
-          intact.forEach(it -> candidates.add(() -> it.damage(each.id(), random.nextLong(length))));
+          intact.forEach(it -> candidates.add(() -> damage(it, each, intact.size() - 1)));
         }
       }
     }
-    if (candidates.isEmpty()) {
+    return !candidates.isEmpty() && pick(candidates).getAsBoolean();
+  }
+
+  /**
+   * Spares a replica that the masters have verified, if all other intact ones may be surplus. They
+   * may then be removing those already.
+   */
+  private boolean damage(SimServer victim, ChunkRow row, int otherIntact) {
+    FileRow file = row.isRemoved() ? null : cluster.read(rows -> new ChunkIndex(rows).owner(row));
+    int surplus = file == null ? 0 : valid(row).size() - file.options().replication();
+    if (otherIntact <= surplus && cluster.wasVerified(victim.id(), row.id())) {
       return false;
     }
-    candidates.get(random.nextInt(candidates.size())).run();
+    victim.damage(row.id(), random.nextLong(row.sealedLength()));
     return true;
   }
 

@@ -83,6 +83,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final @Nullable Archiver archiver;
   private final FeatureLevelGate levels;
   private final NamespaceChangeHandler changes;
+  private final LocalMirrorFilter localMirrors;
   private final HeartbeatHandler servers;
   private final ImageReaders imageReaders = new ImageReaders();
   private final ReadHandler reads;
@@ -180,6 +181,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
             new KeyProtection(proposer, views),
             settings.defaults(),
             replies);
+    this.localMirrors = new LocalMirrorFilter(views, settings.cluster());
     this.servers =
         new HeartbeatHandler(
             settings, views, liveness, reported, clock, proposer, leader, levels, metrics);
@@ -287,10 +289,9 @@ public final class MasterNode implements MasterService, AutoCloseable {
     if (denied != null) {
       answer.accept(denied);
     } else if (request instanceof MasterRequest.Change change) {
-      changes.handle(
-          change instanceof BeginAndCommit whole ? whole.asServedBy(settings.cluster()) : change,
-          user,
-          answer);
+      MasterRequest.Change served =
+          change instanceof BeginAndCommit whole ? whole.asServedBy(settings.cluster()) : change;
+      changes.handle(localMirrors.filter(served), user, answer);
     } else if (request instanceof MasterRequest.OpenTail open) {
       leader.openTail(open, applied -> answer.accept(reported.restrict(replies.to(applied))));
     } else if (request instanceof MasterRequest.SealChunk seal) {

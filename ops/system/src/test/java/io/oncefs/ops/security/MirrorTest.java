@@ -3,6 +3,7 @@ package io.oncefs.ops.security;
 import static io.oncefs.ops.security.SecureCluster.mode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -99,6 +100,47 @@ class MirrorTest {
       }
       transaction.commit();
     }
+  }
+
+  @Test
+  void aMirrorWithinOneClusterLeavesTheNamesOfItsSourceAlone() throws IOException {
+    west.create("/local/in/log");
+    west.transactions().append("local", 7, Map.of("/local/in/log", "one\n".getBytes(UTF_8)));
+    west.consumer("idle", "/local/in");
+
+    Mirror local = west.mirrorFrom(west, "/local/in", "/local/copy", MirrorOptions.DEFAULT);
+    try (local) {
+      awaitCaughtUp("/local/copy");
+    }
+
+    Mirror remote = east.mirrorFrom(west, "/local/in", "/remote", MirrorOptions.DEFAULT);
+    try (remote) {
+      eventually(() -> read(east, "/remote/log").equals("one\n"));
+    }
+    assertAll(
+        () -> assertEquals(7, east.transactions().lastSequence("local")),
+        () ->
+            assertTrue(
+                west.consumers().list().stream()
+                    .anyMatch(each -> each.cursor().equals("/local/in/.consumers/idle"))));
+  }
+
+  @Test
+  void aReversalWithinOneClusterForgetsNoName() throws IOException {
+    west.create("/pair/old/log");
+    Mirror local = west.mirrorFrom(west, "/pair/old", "/pair/new", MirrorOptions.DEFAULT);
+    try (local) {
+      awaitCaughtUp("/pair/new");
+      west.transactions().append("pair", 7, Map.of("/pair/old/log", "one\n".getBytes(UTF_8)));
+      awaitCaughtUp("/pair/new");
+      west.promoteMirror("/pair/new", false);
+      local.awaitPromotion();
+    }
+
+    west.mirrorPair(west, "/pair/new", "/pair/old").reverse(0, problem -> {});
+
+    assertEquals("one\n", read(west, "/pair/new/log"));
+    assertEquals(7, west.transactions().lastSequence("pair"));
   }
 
   @Test
@@ -222,7 +264,11 @@ class MirrorTest {
             () -> EAST.exits(0, "mirror", "run", tls, "--from", EAST.masters(), "/near", "/twin"));
     new Thread(command).start();
 
-    eventually(() -> command.isDone() || east.mirrors().stream().anyMatch(MirrorInfo::complete));
+    eventually(
+        () ->
+            command.isDone()
+                || east.mirrors().stream()
+                    .anyMatch(each -> each.path().equals("/twin") && each.complete()));
     if (!command.isDone()) {
       east.promoteMirror("/twin", false);
     }

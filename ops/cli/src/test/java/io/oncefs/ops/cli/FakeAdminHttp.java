@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -41,10 +42,15 @@ public final class FakeAdminHttp implements AfterEachCallback {
 
   /** Serves this JSON for the page, with a status from the supplier for each request. */
   public void serve(String page, IntSupplier status, String json) throws IOException {
-    byte[] body = json.getBytes(UTF_8);
+    serve(page, status, () -> json);
+  }
+
+  /** Serves the page with a status and JSON from the suppliers for each request. */
+  public void serve(String page, IntSupplier status, Supplier<String> json) throws IOException {
     http.createContext(
         page,
         exchange -> {
+          byte[] body = json.get().getBytes(UTF_8);
           exchange.sendResponseHeaders(status.getAsInt(), body.length);
           exchange.getResponseBody().write(body);
           exchange.close();

@@ -165,24 +165,30 @@ public final class RollingRestartCommand implements Callable<Integer> {
 
   /**
    * Transfers leadership if this master is the leader. A master that was started with another admin
-   * token refuses the request, but transfers leadership by itself when it stops.
+   * token refuses the request, but transfers leadership by itself when it stops. If another master
+   * than the chosen one wins the election, the transfer fails, but has served its purpose.
    */
   static void transferLeadership(QuorumChanges changes, String master, Consumer<String> progress)
       throws CommandFailure, InterruptedException {
     JsonNode status = changes.leader();
-    if (status.at("/node/address").asText().equals(MasterPorts.raft(master))) {
+    if (isStatusOf(status, master)) {
       Optional<String> next = QuorumChanges.successor(status);
       if (next.isPresent()) {
         try {
           changes.transfer(next.get());
         } catch (CommandFailure refused) {
-          if (refused.code() != ExitCode.DENIED) {
+          if (refused.code() == ExitCode.DENIED) {
+            progress.accept(master + " stays the leader until it stops: " + refused.getMessage());
+          } else if (isStatusOf(changes.leader(), master)) {
             throw refused;
           }
-          progress.accept(master + " stays the leader until it stops: " + refused.getMessage());
         }
       }
     }
+  }
+
+  private static boolean isStatusOf(JsonNode status, String master) {
+    return status.at("/node/address").asText().equals(MasterPorts.raft(master));
   }
 
   /** Fails if the restart cost a disk, so that the same mistake does not go on to other hosts. */

@@ -32,14 +32,27 @@ class TransferLeadershipTest {
   @RegisterExtension private final FakeAdminHttp leader = new FakeAdminHttp();
   private final List<String> messages = new ArrayList<>();
   private volatile int status;
+  private volatile String leading;
+
+  /** The master that leads once the transfer was requested. */
+  private volatile String winner;
 
   @BeforeEach
   void startLeader() throws IOException {
     String address = leader.address();
+    leading = address;
+    winner = address;
     leader.serve(
         "/raft/status",
-        LEADER_STATUS.formatted(MasterPorts.raft(address), MasterPorts.http(address)));
-    leader.serve("/v1/raft/transfer", () -> status, REFUSED);
+        () -> 200,
+        () -> LEADER_STATUS.formatted(MasterPorts.raft(leading), MasterPorts.http(address)));
+    leader.serve(
+        "/v1/raft/transfer",
+        () -> {
+          leading = winner;
+          return status;
+        },
+        REFUSED);
   }
 
   private void transfer() throws Exception {
@@ -55,6 +68,17 @@ class TransferLeadershipTest {
     transfer();
     assertEquals(1, messages.size());
     assertTrue(messages.get(0).contains("not its token"), messages::toString);
+  }
+
+  @Test
+  void continuesIfAnotherMasterWinsTheElection() throws Exception {
+    status = 503;
+    winner = "127.0.0.1:1";
+
+    transfer();
+
+    assertEquals(winner, leading);
+    assertEquals(List.of(), messages);
   }
 
   @Test

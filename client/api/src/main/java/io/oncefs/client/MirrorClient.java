@@ -2,6 +2,7 @@ package io.oncefs.client;
 
 import io.oncefs.client.mirror.MirrorSettings;
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Printable;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -102,12 +103,35 @@ final class MirrorClient {
                 each ->
                     each.phase() != MirrorStatus.Phase.PROMOTED
                         && !each.details().stage().isSource());
+    if (running && !force) {
+      refuseUncopiedNames(checked);
+    }
     ExceptionMapper.await(
         session.change(
             id -> new MirrorChange(id, checked, 0, List.of(new MirrorStep.Promote(force))),
             MasterReply.Status.class));
     if (running) {
       exemptFromRetentionAbove(checked);
+    }
+  }
+
+  List<String> uncopiedNames(String path) throws OnceFsException {
+    Optional<MirrorStatus> mirror = status(TextChecks.path(path));
+    return mirror.isEmpty() ? List.of() : UncopiedNames.of(session, mirror.get());
+  }
+
+  private void refuseUncopiedNames(String path) throws OnceFsException {
+    List<String> names = uncopiedNames(path);
+    if (!names.isEmpty()) {
+      throw new PreconditionFailed(
+          Printable.of(
+              path
+                  + " may lack commits of the transaction name "
+                  + names.get(0)
+                  + (names.size() > 1 ? " and of " + (names.size() - 1) + " more" : "")
+                  + ". Its source is in the same cluster, so they would still count as committed."
+                  + " Let the mirror catch up, or switch over; --force promotes it anyway"),
+          -1);
     }
   }
 

@@ -922,13 +922,26 @@ public final class OnceFs implements AutoCloseable {
    * again does nothing.
    *
    * @param force whether to promote it although its first copy, or that of a directory that was
-   *     moved into it, is incomplete
+   *     moved into it, is incomplete, or although it has {@link #uncopiedTransactionNames}
    * @throws NotFound if the path is not the directory of a mirror
-   * @throws PreconditionFailed if such a copy is incomplete and {@code force} is not set
+   * @throws PreconditionFailed if the promotion needs {@code force}, and that is not set
    * @throws PermissionDenied if the caller is not an administrator
    */
   public void promoteMirror(String path, boolean force) throws OnceFsException {
     mirrors.promote(path, force);
+  }
+
+  /**
+   * Lists the transaction names whose commits a mirror may lack, if its source is in this cluster.
+   * The two trees share their names, so those commits still count after a promotion, and must be
+   * run again under new names. If the source's feed does not tell which commits are missing, the
+   * list has every name that may have written to the source.
+   *
+   * @return the sorted names; empty if the path is not such a mirror, or below feature level 9
+   * @throws PermissionDenied if the caller is not an administrator
+   */
+  public List<String> uncopiedTransactionNames(String path) throws OnceFsException {
+    return mirrors.uncopiedNames(path);
   }
 
   /**

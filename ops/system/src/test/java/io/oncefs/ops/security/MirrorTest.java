@@ -143,6 +143,75 @@ class MirrorTest {
     assertEquals(7, west.transactions().lastSequence("pair"));
   }
 
+  /** Copies {@code root/in} to {@code root/copy}, after one commit of the name {@code root-old}. */
+  private void mirrorLocallyOnce(String root) throws IOException {
+    west.create(root + "/in/log");
+    appendAs(root.substring(1) + "-old", root + "/in/log");
+    Mirror local = west.mirrorFrom(west, root + "/in", root + "/copy", MirrorOptions.DEFAULT);
+    try (local) {
+      awaitCaughtUp(root + "/copy");
+    }
+    assertEquals(List.of(), west.uncopiedTransactionNames(root + "/copy"));
+  }
+
+  private void appendAs(String name, String path) throws IOException {
+    west.transactions().append(name, 1, Map.of(path, "line\n".getBytes(UTF_8)));
+  }
+
+  @Test
+  void aPromotionWithinOneClusterNeedsForceIfItLacksANamedCommit() throws IOException {
+    mirrorLocallyOnce("/behind");
+    appendAs("behind-new", "/behind/in/log");
+
+    assertThrows(PreconditionFailed.class, () -> west.promoteMirror("/behind/copy", false));
+    assertEquals(List.of("behind-new"), west.uncopiedTransactionNames("/behind/copy"));
+    String tls = "-Doncefs.tls.dir=" + WEST.adminDirectory();
+    for (CommandResult each :
+        List.of(
+            WEST.exits(5, "mirror", "promote", tls, "/behind/copy"),
+            WEST.exits(5, "mirror", "promote", tls, "--dry-run", "/behind/copy"),
+            WEST.exits(0, "mirror", "promote", tls, "--force", "/behind/copy"),
+            WEST.exits(
+                0,
+                "mirror",
+                "reverse",
+                tls,
+                "--from",
+                WEST.masters(),
+                "/behind/copy",
+                "/behind/in"))) {
+      assertTrue(each.err().contains("behind-new"), each::err);
+      assertFalse(each.err().contains("behind-old"), each::err);
+    }
+  }
+
+  @Test
+  void aPromotionWithinOneClusterMayLackOtherChanges() throws IOException {
+    mirrorLocallyOnce("/unnamed");
+    west.create("/unnamed/in/later");
+    west.create("/unnamed/outside");
+    appendAs("unnamed-outside", "/unnamed/outside");
+
+    west.promoteMirror("/unnamed/copy", false);
+
+    assertEquals(MirrorInfo.State.PROMOTED, status("/unnamed/copy").state());
+  }
+
+  @Test
+  void allNamesMayBeUncopiedIfTheFeedCannotTell() throws IOException {
+    mirrorLocallyOnce("/blind");
+    west.create("/blind/outside");
+    appendAs("blind-moved", "/blind/outside");
+    List<String> both = List.of("blind-moved", "blind-old");
+
+    west.rename("/blind/outside", "/blind/in/moved");
+    assertTrue(west.uncopiedTransactionNames("/blind/copy").containsAll(both));
+    west.disableFeed("/blind/in");
+    assertTrue(west.uncopiedTransactionNames("/blind/copy").containsAll(both));
+    west.delete("/blind/in", true);
+    assertTrue(west.uncopiedTransactionNames("/blind/copy").containsAll(both));
+  }
+
   @Test
   void aWriterContinuesOnThePromotedCopy() throws IOException {
     EAST.give("/logs", "alice", mode("750"));

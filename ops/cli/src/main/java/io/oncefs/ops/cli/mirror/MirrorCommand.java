@@ -180,6 +180,7 @@ public final class MirrorCommand {
       throws CommandFailure, OnceFsException {
     try (OnceFs targetFs = cluster.connect();
         OnceFs sourceFs = from.connect(cluster.clientSettings())) {
+      List<String> uncopied = sourceFs.uncopiedTransactionNames(ClusterPath.normalize(source));
       MirrorPair.Reversal reversal =
           targetFs
               .mirrorPair(sourceFs, ClusterPath.normalize(source), target)
@@ -199,6 +200,7 @@ public final class MirrorCommand {
             "warning: the locked files there are whole, and include bytes that both sites have; the"
                 + " attribute oncefs.diverged-at gives the offset of the first diverged byte");
       }
+      warnOfUncopied(uncopied, options);
       options.say("to keep the copy current, start the mirror's process again");
     }
     return 0;
@@ -312,7 +314,9 @@ public final class MirrorCommand {
       @Mixin OutputOptions options,
       @Option(
               names = "--force",
-              description = "Promote it even if a directory has not been copied completely.")
+              description =
+                  "Promote it even if a directory has not been copied completely, or if a mirror"
+                      + " within one cluster lacks named transactions.")
           boolean force,
       @Option(
               names = "--dry-run",
@@ -328,10 +332,11 @@ public final class MirrorCommand {
           String path)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
-      if (dryRun) {
-        return preview(mirrorAt(fs, path), force, options);
-      }
       MirrorInfo before = mirrorAt(fs, path);
+      List<String> uncopied = force || dryRun ? fs.uncopiedTransactionNames(path) : List.of();
+      if (dryRun) {
+        return preview(before, uncopied, force, options);
+      }
       long lagMillis = millisSince(before.currentAsOf());
       Retention copied = fs.retentions().get(path);
       fs.promoteMirror(path, force);
@@ -347,6 +352,7 @@ public final class MirrorCommand {
         }
       }
       liveSourceWarning(before, lagMillis).ifPresent(options::say);
+      warnOfUncopied(uncopied, options);
       String aside = mirrorAt(fs, path).diverged();
       if (!aside.isEmpty() && !aside.equals(before.diverged())) {
         options.say("the files that were not copied completely are in " + aside);
@@ -373,6 +379,16 @@ public final class MirrorCommand {
         : Optional.empty();
   }
 
+  private static void warnOfUncopied(List<String> names, OutputOptions options) {
+    if (!names.isEmpty()) {
+      options.say(
+          "warning: the copy may lack commits of the following transaction names. Its source is in"
+              + " the same cluster, so they still count as committed. Run the missing transactions"
+              + " again under new names.");
+      names.forEach(each -> options.say("  " + each));
+    }
+  }
+
   private static MirrorInfo mirrorAt(OnceFs fs, String path) throws OnceFsException {
     return fs.mirrors().stream()
         .filter(each -> each.path().equals(path))
@@ -384,7 +400,8 @@ public final class MirrorCommand {
   }
 
   /** Says what a promotion would lack, as far as the target knows. */
-  private static int preview(MirrorInfo mirror, boolean force, OutputOptions options) {
+  private static int preview(
+      MirrorInfo mirror, List<String> uncopied, boolean force, OutputOptions options) {
     print(
         mirror.incomplete().stream()
             .map(
@@ -427,7 +444,8 @@ public final class MirrorCommand {
     if (!mirror.problem().isEmpty()) {
       options.say("the mirror is failing: " + mirror.problem());
     }
-    return mirror.complete() || force ? 0 : ExitCode.EXISTS.number();
+    warnOfUncopied(uncopied, options);
+    return (mirror.complete() && uncopied.isEmpty()) || force ? 0 : ExitCode.EXISTS.number();
   }
 
   /** Says so if the promoted tree is exempt from a retention above it. */

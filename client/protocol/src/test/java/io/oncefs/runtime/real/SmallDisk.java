@@ -80,8 +80,10 @@ public final class SmallDisk implements AutoCloseable {
         FileChannel.open(filler(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       // The file system frees its reservations for pending writes after each round.
       for (int round = 0; round < 3; round++) {
-        for (int size = MIB; size > 0; size = size == 1 ? 0 : Math.max(1, size / 16)) {
-          fill(channel, size);
+        // The size grows again, because a server may free megabytes while single bytes are written.
+        int size = MIB;
+        while (size > 0) {
+          size = append(channel, size) ? Math.min(MIB, size * 16) : size / 16;
         }
         channel.force(true);
       }
@@ -100,13 +102,14 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  private void fill(FileChannel channel, int size) {
+  /** Returns whether all bytes were written. */
+  private boolean append(FileChannel channel, int size) throws IOException {
+    assertTrue(channel.size() <= bytes);
     try {
-      while (channel.write(ByteBuffer.wrap(new byte[size]), channel.size()) == size) {
-        assertTrue(channel.size() <= bytes);
-      }
+      return channel.write(ByteBuffer.wrap(new byte[size]), channel.size()) == size;
     } catch (IOException full) {
       assertTrue(String.valueOf(full.getMessage()).contains("space"), full::toString);
+      return false;
     }
   }
 

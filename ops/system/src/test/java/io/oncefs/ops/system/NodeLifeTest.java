@@ -35,11 +35,18 @@ class NodeLifeTest {
   private static final int BYTES = 40 << 20;
   private static final int PORTS = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Map<String, String> SMALL_DISKS =
+
+  /**
+   * The disks are small. The election timeouts are long enough that a busy machine keeps its
+   * leader, because only the leader reports moves, and a new one counts them from zero.
+   */
+  private static final Map<String, String> SETTINGS =
       Map.of(
           "oncefs.chunkserver.capacity", "320 MiB",
           "oncefs.chunkserver.reserve", "8 MiB",
-          "oncefs.master.balance-threshold", "0.03");
+          "oncefs.master.balance-threshold", "0.03",
+          "oncefs.master.election-timeout-min", "5s",
+          "oncefs.master.election-timeout-max", "8s");
 
   @TempDir private static Path directory;
 
@@ -82,7 +89,7 @@ class NodeLifeTest {
     new Random(11).nextBytes(content);
     DeploymentHome home = new DeploymentHome(directory);
     String old;
-    try (LocalCluster cluster = TestCluster.start(home, 3, 3, SMALL_DISKS);
+    try (LocalCluster cluster = TestCluster.start(home, 3, 3, SETTINGS);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       fs.create("/f", SMALL_CHUNKS);
       try (Appender appender = fs.appender("/f").writer("me").open()) {
@@ -95,7 +102,7 @@ class NodeLifeTest {
     }
     String added = "127.0.0.1:" + new Ports().freeRange(PORTS);
     ChunkStores.format(home.chunkserver(added), ClusterFile.read(home.configuration()).cluster());
-    try (LocalCluster cluster = TestCluster.start(home, 3, 4, SMALL_DISKS);
+    try (LocalCluster cluster = TestCluster.start(home, 3, 4, SETTINGS);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       await()
           .atMost(TIMEOUT)

@@ -63,6 +63,28 @@ public record ClientContext(
     return Failures.within(allowedNanos, settings.requestNanos());
   }
 
+  /**
+   * Adds a primary's problem to the timeout of the request to the masters that followed it. The
+   * primary may have used up the time, so that timeout alone would blame healthy masters. Other
+   * failures are returned unchanged.
+   *
+   * @param allowedNanos the time that the whole operation had
+   */
+  public Failure withPrimaryProblem(Failure failure, String problem, long allowedNanos) {
+    if (failure.kind() != Failure.Kind.UNAVAILABLE) {
+      return failure;
+    }
+    return Failure.of(
+        failure.kind(),
+        "no answer "
+            + within(allowedNanos)
+            + "; the primary failed: "
+            + problem
+            + "; the next request to the masters failed too: "
+            + failure.message(),
+        failure.detail());
+  }
+
   public long seed() {
     return host.entropy().nextLong();
   }

@@ -144,7 +144,7 @@ public final class OpenChunkCall<R extends ChunkReply> {
         decided ->
             answer.complete(
                 new OpenChunkResult<>(null, new ChunkInfo(chunk.description(), decided.at()))),
-        this::fail);
+        this::onMasterFailure);
   }
 
   private void describe() {
@@ -164,9 +164,13 @@ public final class OpenChunkCall<R extends ChunkReply> {
             // kept.
             seal(SealReason.PRIMARY_UNREACHABLE);
           } else {
-            fail(failure);
+            onMasterFailure(failure);
           }
         });
+  }
+
+  private void onMasterFailure(Failure failure) {
+    fail(context.withPrimaryProblem(failure, lastProblem, deadlineNanos - beganNanos));
   }
 
   private void fail(Failure failure) {

@@ -115,7 +115,11 @@ final class PrimaryCall<R extends ChunkReply> {
     if (pauseNanos < leftNanos) {
       context.loop().after(pauseNanos, () -> findTail(wanted));
     } else {
-      context.loop().after(leftNanos, () -> fail(failure));
+      Failure reported =
+          tail == null
+              ? failure
+              : context.withPrimaryProblem(failure, lastProblem, deadlineNanos - beganNanos);
+      context.loop().after(leftNanos, () -> fail(reported));
     }
   }
 

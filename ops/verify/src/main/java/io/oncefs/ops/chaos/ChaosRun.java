@@ -182,8 +182,11 @@ public final class ChaosRun {
               healing[0] = clock.nanos();
               measured.add(waits.restart(healing[0]));
               recordEvent(history, fault, "healing");
-              if (cluster.all().stream().noneMatch(ServerProcess::isAlive)) {
-                load.outage().begin(begin);
+              if (cluster.all().stream()
+                  .skip(cluster.masterAddresses().size())
+                  .noneMatch(ServerProcess::isAlive)) {
+                load.outage()
+                    .begin(begin, cluster.all().stream().noneMatch(ServerProcess::isAlive));
               }
             },
             load::suspend,
@@ -202,7 +205,8 @@ public final class ChaosRun {
     measured.add(waits.restart(clock.nanos()));
     int timeouts = load.outage().end();
     if (timeouts > 0) {
-      String excused = "calls that reached their timeout while all servers restarted: " + timeouts;
+      String excused =
+          "calls that reached their timeout while all chunkservers restarted: " + timeouts;
       steps.add(excused);
       recordEvent(history, fault, excused);
       progress.accept(excused);

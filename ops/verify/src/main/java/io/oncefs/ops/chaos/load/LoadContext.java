@@ -74,7 +74,7 @@ final class LoadContext {
   }
 
   void error(String client, Throwable cause) {
-    if (!outage.excuse(cause, now())) {
+    if (!outage.excuse(client, cause, now())) {
       history.error(now(), client, cause.getClass().getSimpleName() + ": " + cause.getMessage());
     }
   }

@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Creates, renames and deletes files, and checks the effect of each change. */
 final class NamespaceClient implements Client {
+  static final String NAME = "namespace";
+
   private static final Duration INTERVAL = Duration.ofMillis(50);
   private static final int OPERATIONS_PER_SESSION = 200;
   private static final String DIRECTORY = "/chaos/names";
@@ -24,7 +26,7 @@ final class NamespaceClient implements Client {
 
   @Override
   public String name() {
-    return "namespace";
+    return NAME;
   }
 
   @Override

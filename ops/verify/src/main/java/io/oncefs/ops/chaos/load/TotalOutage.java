@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Recognizes the calls that rightly give up while all servers restart. On one slow machine, that
- * restart takes longer than the clients' request timeout. Thread-safe.
+ * Recognizes the calls that rightly give up while all chunkservers restart, with or without the
+ * masters. On one slow machine, that restart takes longer than the clients' request timeout.
+ * Thread-safe.
  */
 public final class TotalOutage {
   /** How long a call may already have been running when the outage began. */
@@ -18,10 +19,16 @@ public final class TotalOutage {
       SessionSettings.DEFAULT.requestNanos() - HEAD_START.toNanos();
 
   private OptionalLong beganNanos = OptionalLong.empty();
+  private boolean mastersDown;
   private int timeouts;
 
-  /** Records that no server has been running since the given time. */
-  public synchronized void begin(long nanos) {
+  /**
+   * Records that no chunkserver has been running since the given time.
+   *
+   * @param mastersDown whether no master is running either
+   */
+  public synchronized void begin(long nanos, boolean mastersDown) {
+    this.mastersDown = mastersDown;
     beganNanos = OptionalLong.of(nanos);
   }
 
@@ -33,10 +40,11 @@ public final class TotalOutage {
     return result;
   }
 
-  /** Returns whether the outage explains a failure, and counts the failure if it does. */
-  synchronized boolean excuse(Throwable failure, long nowNanos) {
+  /** Returns whether the outage explains a client's failure, and counts the failure if it does. */
+  synchronized boolean excuse(String client, Throwable failure, long nowNanos) {
     boolean excused =
         (failure instanceof Unavailable || failure instanceof DeadlineExceeded)
+            && (mastersDown || !client.equals(NamespaceClient.NAME))
             && beganNanos.isPresent()
             && nowNanos - beganNanos.getAsLong() >= EXCUSED_AFTER_NANOS;
     if (excused) {

@@ -29,6 +29,9 @@ final class Sender extends Actor {
   /** The session in which a request is in flight, if there is one. */
   private @Nullable ClusterSession sending;
 
+  /** The requests that wait for their delay. The final check must not begin before they do. */
+  private int scheduled;
+
   /**
    * @param quiet the other user, or null if this is the quiet one
    */
@@ -64,6 +67,7 @@ final class Sender extends Actor {
   }
 
   private void flood(Sender other, boolean appends) {
+    other.scheduled++;
     workload.cluster.scheduler.after(
         random.nextLong(DELAY_NANOS_MAX), () -> other.accompany(appends));
     send(
@@ -78,6 +82,7 @@ final class Sender extends Actor {
   }
 
   private void accompany(boolean appends) {
+    scheduled--;
     if (client.isUp() && session().equals(writerSession) && !session().equals(sending)) {
       send(appends, () -> {});
     }
@@ -85,7 +90,7 @@ final class Sender extends Actor {
 
   @Override
   protected boolean hasCallInFlight() {
-    return client.isUp() && session().equals(sending);
+    return scheduled > 0 || (client.isUp() && session().equals(sending));
   }
 
   private void send(boolean appends, Runnable done) {

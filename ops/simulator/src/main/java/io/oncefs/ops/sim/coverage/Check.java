@@ -17,6 +17,7 @@ public enum Check {
   SALVAGE("a salvage completed the plain files, and their writers resumed"),
   SALVAGED_RECORD("a record from before a restore was found after the salvage"),
   MIRRORED_PART("a part of a transaction was compared with the others at a promotion"),
+  PROMOTED_RETENTION("a promoted copy had no retention that its source never had"),
   MIRROR_STATUS("a mirror reported the right activity at once"),
   MIRRORED_LOG("the copy of a rolled-back log was asked for its records"),
   REPEATED_RECORD("a mirror or its source gave the exact answer for a repeated record"),

@@ -65,6 +65,11 @@ public enum Excuse {
       Check.MIRRORED_PART,
       25,
       "the promotion was forced; the copy must have been unreadable until then"),
+  REPLACED_COPY_KEPT(
+      Check.PROMOTED_RETENTION,
+      5,
+      "a forced promotion kept a file whose replacement was postponed; the retention must have"
+          + " applied to that replacement"),
   STATUS_AFTER_TIMEOUT(
       Check.MIRROR_STATUS,
       25,

@@ -28,11 +28,15 @@ final class KeptData {
     }
   }
 
-  /** Returns what threatens a copy in the entry that promotes it, or null if nothing does. */
-  @Nullable String threatTo(RowSource rows, MirrorOracle.Copy copy) {
+  /**
+   * Returns what threatens a copy in the entry that promotes it, or null if nothing does.
+   *
+   * @param source the source file whose retentions may apply to the copy
+   */
+  @Nullable String threatTo(RowSource rows, MirrorOracle.Copy copy, FileId source) {
     Retention retention = retentionOf(rows, copy.row());
     return retention.equals(Retention.FOREVER)
-            || applied.getOrDefault(copy.origin().source(), Set.of()).contains(retention)
+            || applied.getOrDefault(source, Set.of()).contains(retention)
         ? null
         : "the promotion lets "
             + retention

@@ -240,10 +240,7 @@ final class MirrorOracle {
         Objects.requireNonNull(pathsAt.floorEntry(found.row().progress().position().number()))
             .getValue();
     if (phase() == Phase.PROMOTED) {
-      copies.values().stream()
-          .map(each -> kept.threatTo(rows, each))
-          .filter(Objects::nonNull)
-          .forEach(run::anomaly);
+      copies.values().forEach(each -> checkRetention(rows, each, expected));
     } else {
       findUnreadable(rows, expected);
     }
@@ -251,6 +248,27 @@ final class MirrorOracle {
       commits.forEach(each -> checkWhole(rows, each, expected.keySet()));
     }
     return true;
+  }
+
+  /**
+   * A deleted file stays in the copy while its replacement is postponed. It then gets the later
+   * retentions of its directory.
+   */
+  private void checkRetention(RowSource rows, Copy copy, Map<FileId, String> expected) {
+    String threat = kept.threatTo(rows, copy, copy.origin().source());
+    if (threat == null) {
+      run.checks().complete(Check.PROMOTED_RETENTION);
+      return;
+    }
+    String path = new FileTree(rows).pathOf(copy.row().id());
+    boolean replaced =
+        !expected.containsKey(copy.origin().source())
+            && unreadable.stream()
+                .filter(each -> (targetRoot + expected.get(each)).equals(path))
+                .anyMatch(each -> kept.threatTo(rows, copy, each) == null);
+    if (!run.checks().excuseIf(replaced, Excuse.REPLACED_COPY_KEPT)) {
+      run.anomaly(threat);
+    }
   }
 
   /** A forced promotion reveals these files, as its documentation says. */

@@ -13,9 +13,14 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.LostAndFound;
 import io.oncefs.ops.sim.actor.PromotedCopy;
@@ -75,6 +80,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   private static final int SKIPPING_READER = -2;
 
   private static final int FAILURES_MAX = 100;
+  private static final String NO_POSITION = "holds no position";
   private static final Pattern TRUNCATED_OUTPUT =
       Pattern.compile("(/\\S+) was truncated during the transaction");
 
@@ -405,8 +411,26 @@ public final class ConsumerWorkload extends SwitchableWorkload {
    * A consumer cannot continue on a mirror if its source trimmed the cursor before it was copied.
    */
   private boolean lacksCursor(Failure failure, Pipeline copy, ClusterSession session) {
-    return failure.message().contains("holds no position")
+    return failure.message().contains(NO_POSITION)
         && new CopyCheck(this, copy, session, run).status(copy.cursor()).firstOffset() > 0;
+  }
+
+  /** The same can happen to a call that is still running on the old source of a switchover. */
+  boolean excuseCursorOnOldSource(SimCluster site, Failure failure) {
+    boolean applies =
+        switches()
+            && failure.message().contains(NO_POSITION)
+            && site.read(this::hasTrimmedCopyOfCursor);
+    return checks().excuseIf(applies, Excuse.CURSOR_BEHIND_ON_OLD_SOURCE);
+  }
+
+  private boolean hasTrimmedCopyOfCursor(RowSource rows) {
+    MirrorIndex.Enclosing mirror = new MirrorIndex(rows).at(root);
+    FileRow cursor = new FileTree(rows).walk(new FilePath(source.cursor())).found();
+    return mirror != null
+        && mirror.row().isRunning()
+        && cursor != null
+        && cursor.edits().firstOffset() > 0;
   }
 
   private <T> T attempt(CompletableFuture<T> future) throws OperationFailed {

@@ -154,7 +154,9 @@ final class Copier extends Actor {
   }
 
   private void onOtherFailure(Failure failure) {
-    workload.requireCausedByFaults(failure);
+    if (!workload.excuseCursorOnOldSource(site(), failure)) {
+      workload.requireCausedByFaults(failure);
+    }
     next();
   }
 }

@@ -149,6 +149,11 @@ public enum Excuse {
       "a restore took a truncation back; the record must have been reported as possibly unread"),
   REFUSED_BY_SWITCHOVER(
       Check.DISRUPTED_CALL, 25, "the site was read-only; no record may be lost or doubled"),
+  CURSOR_BEHIND_ON_OLD_SOURCE(
+      Check.DISRUPTED_CALL,
+      5,
+      "a consumer read the trimmed copy of its cursor after a switchover; no record may be lost or"
+          + " doubled"),
   FAILED_BY_RESTORE(
       Check.DISRUPTED_CALL,
       25,

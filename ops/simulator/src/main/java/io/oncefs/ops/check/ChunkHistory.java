@@ -17,6 +17,10 @@ final class ChunkHistory {
   final Map<Long, Position> after = new HashMap<>();
   final TreeMap<Long, Batch> batches = new TreeMap<>();
   final Map<StoreId, Long> durableLsn = new HashMap<>();
+
+  /** What each store had when a late seal of the lost masters emptied its replica. */
+  final Map<StoreId, Long> lsnBeforeLateSeal = new HashMap<>();
+
   final EpochOrder epochs = new EpochOrder();
   @Nullable Position sealedAt;
 

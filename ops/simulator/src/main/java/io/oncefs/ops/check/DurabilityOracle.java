@@ -110,7 +110,7 @@ public final class DurabilityOracle {
 
   /**
    * Checks that a reported position is durable. Skips sealed chunks, because the seal may have
-   * truncated the replica.
+   * truncated the replica. A late empty seal can do that too, in the write that a reply waits for.
    */
   private void checkDurable(ReplicaKey replica, Position reported, String what) {
     if (oracle.isDecided(replica.chunk())) {
@@ -118,7 +118,8 @@ public final class DurabilityOracle {
     }
     long durable = oracle.durableLsn(replica.chunk(), replica.store());
     invariant(
-        reported.lsn() <= durable,
+        reported.lsn()
+            <= Math.max(durable, oracle.lsnBeforeLateSeal(replica.chunk(), replica.store())),
         "the %s of %s on %s says %s; durable is lsn %s",
         what,
         replica.chunk(),

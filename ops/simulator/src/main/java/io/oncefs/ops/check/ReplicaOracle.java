@@ -109,6 +109,9 @@ public final class ReplicaOracle {
       applied.add(seal.chunk());
     } else if (isLate) {
       hadLateEmptySeal = true;
+      history(seal.chunk())
+          .lsnBeforeLateSeal
+          .merge(store, durableLsn(seal.chunk(), store), Math::max);
       forgetSeal(seal.chunk());
     }
     history(seal.chunk()).durableLsn.put(store, seal.at().lsn());
@@ -188,6 +191,12 @@ public final class ReplicaOracle {
   long durableLsn(ChunkId chunk, StoreId store) {
     ChunkHistory history = chunks.get(chunk);
     return history == null ? 0 : history.durableLsn.getOrDefault(store, 0L);
+  }
+
+  /** Returns the LSN at which a late empty seal has cut a replica, or 0 if none has. */
+  long lsnBeforeLateSeal(ChunkId chunk, StoreId store) {
+    ChunkHistory history = chunks.get(chunk);
+    return history == null ? 0 : history.lsnBeforeLateSeal.getOrDefault(store, 0L);
   }
 
   /**

@@ -34,7 +34,7 @@ final class FileLookup {
   private static final int ATTEMPTS_MAX = 4;
 
   /** A restore raises ids and revisions by more than this above all earlier ones. */
-  private static final long RESTORE_GAP_MIN = 1L << 31;
+  static final long RESTORE_GAP_MIN = 1L << 31;
 
   private static final long SALVAGE_PAUSE_NANOS = 200_000_000;
 

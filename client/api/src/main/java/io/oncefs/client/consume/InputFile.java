@@ -462,7 +462,12 @@ final class InputFile {
                 + ", but only its first "
                 + unchanged
                 + " bytes are still the same: it was truncated, or has lost its end in a restore or"
-                + " a failover");
+                + " a failover"
+                + (position.mayRepeatAfter(unchanged, file.length(), file.revisions())
+                    ? ". If a salvage has put back records after offset "
+                        + unchanged
+                        + ", they may have been read already"
+                    : ""));
   }
 
   private boolean passCutBound(Measurement file) {

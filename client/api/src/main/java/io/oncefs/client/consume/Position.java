@@ -218,6 +218,15 @@ public record Position(
     return unchanged > 0 && revisions.at(unchanged).number() < revision && !cutLater;
   }
 
+  /**
+   * Returns whether bytes that were read may follow {@link #unchangedBytes}. A salvage puts them
+   * back under a new revision. They are recognized only if the file still has all of them.
+   */
+  boolean mayRepeatAfter(long unchanged, long length, Revisions revisions) {
+    return unchanged < Math.min(length, offset)
+        && revisions.at(unchanged + 1).number() - revision > FileLookup.RESTORE_GAP_MIN;
+  }
+
   /** Returns whether another position in this file follows the same bytes. */
   boolean isAt(Position other) {
     return offset == other.offset && revision == other.revision;

@@ -90,6 +90,31 @@ class PositionTest {
   }
 
   @Test
+  void salvagedBytesThatWereReadAndThenCutGiveAWarning() {
+    int warnings = 0;
+    for (int seed = 0; seed < SEEDS; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      int offset = random.nextInt(1, 20);
+      int restored = random.nextInt(offset);
+      int cut = random.nextInt(offset);
+      int length = cut + random.nextInt(3);
+      Position read = new Position(new Position.Key(1, 1), 1, offset, 0, 0, false, "");
+      Revisions revisions =
+          Revisions.NONE
+              .then(new Revisions.Entry(RESTORE_GAP + 1, restored))
+              .then(new Revisions.Entry(RESTORE_GAP + 2, cut));
+      long unchanged = read.unchangedBytes(length, revisions);
+      boolean warns = read.mayRepeatAfter(unchanged, length, revisions);
+      assertTrue(warns || unchanged == cut, "seed " + seed);
+      warnings += warns ? 1 : 0;
+
+      Revisions onlyCut = Revisions.NONE.then(new Revisions.Entry(1, cut));
+      assertFalse(read.mayRepeatAfter(cut, length, onlyCut), "seed " + seed);
+    }
+    assertTrue(warnings > 0 && warnings < SEEDS, warnings + " warnings");
+  }
+
+  @Test
   void aSkippedTruncationThatIsUndoneRepeatsNothing() {
     int returns = 0;
     for (int seed = 0; seed < SEEDS; seed++) {

@@ -15,6 +15,9 @@ final class Losses {
   private static final Pattern RENAMED =
       Pattern.compile("(/\\S+) was read on another cluster, .* If (/\\S+) is its copy");
 
+  private static final Pattern SALVAGED =
+      Pattern.compile("was read up to offset (\\d+), .* If a salvage has put back records");
+
   /** A renamed copy that a consumer cannot recognize, because it has the id of its original. */
   record RenamedCopy(String path, String formerPath) {}
 
@@ -27,6 +30,7 @@ final class Losses {
   private final List<Range> trims = new ArrayList<>();
 
   private final List<Range> unread = new ArrayList<>();
+  private final List<Range> repeated = new ArrayList<>();
   private final Set<String> cut = new HashSet<>();
   private final Set<String> removed = new HashSet<>();
 
@@ -49,6 +53,7 @@ final class Losses {
     copy.trims.addAll(trims);
 
     copy.unread.addAll(unread);
+    copy.repeated.addAll(repeated);
     copy.cut.addAll(cut);
     copy.removed.addAll(removed);
     return copy;
@@ -58,6 +63,10 @@ final class Losses {
     String message = skip.problem();
     if (message.contains("may have unread records before")) {
       unread.add(new Range(fileIn(message), 0, skip.offset()));
+    }
+    Matcher salvaged = SALVAGED.matcher(message);
+    if (salvaged.find()) {
+      repeated.add(new Range(fileIn(message), skip.offset(), Long.parseLong(salvaged.group(1))));
     }
     if (message.contains("were trimmed")) {
       trims.add(new Range(fileIn(message), skip.offset(), skip.offset() + skip.length()));
@@ -72,6 +81,10 @@ final class Losses {
 
   boolean mayBeUnread(String file, long offset) {
     return unread.stream().anyMatch(each -> each.contains(file, offset));
+  }
+
+  boolean mayBeRepeated(String file, long offset) {
+    return repeated.stream().anyMatch(each -> each.contains(file, offset));
   }
 
   boolean wasCut(String file) {

@@ -4,8 +4,8 @@ import io.oncefs.ops.sim.actor.LostAndFound;
 import io.oncefs.ops.sim.coverage.Excuse;
 
 /**
- * Decides whether a restore explains a record that is not in the outputs. Each method counts the
- * excuse that it grants.
+ * Decides whether a restore explains a record that is not in the outputs once. Each method counts
+ * the excuse that it grants.
  */
 final class RestoreExcuses {
   private final ConsumerWorkload workload;
@@ -27,6 +27,15 @@ final class RestoreExcuses {
       return true;
     }
     return false;
+  }
+
+  /** Excuses the second copy of a salvaged record, which the operator was warned of. */
+  boolean excuseRepeated(String log, long offset) {
+    boolean applies =
+        workload.cluster.rollback.hasHappened()
+            && workload.wasTruncated(log)
+            && workload.source().losses().mayBeRepeated(log, offset);
+    return workload.checks().excuseIf(applies, Excuse.SALVAGED_AND_CUT);
   }
 
   /** Excuses a trimmed or cut record that the restore brought back, and the operator skipped. */

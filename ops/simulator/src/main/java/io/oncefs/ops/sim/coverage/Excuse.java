@@ -147,6 +147,11 @@ public enum Excuse {
       Check.CONSUMED_RECORD,
       5,
       "a restore took a truncation back; the record must have been reported as possibly unread"),
+  SALVAGED_AND_CUT(
+      Check.CONSUMED_RECORD,
+      5,
+      "a salvaged input was truncated below the position; the record must have been reported as"
+          + " possibly read"),
   REFUSED_BY_SWITCHOVER(
       Check.DISRUPTED_CALL, 25, "the site was read-only; no record may be lost or doubled"),
   CURSOR_BEHIND_ON_OLD_SOURCE(

@@ -61,6 +61,7 @@ class AgeingRun {
 
   private static final int LOGS = (int) (2_000 * LENGTH.toMinutes() / 30);
   private static final int SAMPLES = 60;
+  private static final Duration STORAGE_PAUSE = Duration.ofSeconds(4);
   private static final List<String> TREES =
       List.of("/logs/pods", "/logs/locked", "/logs/mirrored", "/logs/cold", "/kafka");
   private static final List<String> CONSUMED = List.of("locked", "cold");
@@ -103,7 +104,7 @@ class AgeingRun {
       SizeHistory history = new SizeHistory();
       long start = System.nanoTime();
       for (int i = 1; i <= SAMPLES; i++) {
-        TimeUnit.NANOSECONDS.sleep(start + LENGTH.toNanos() * i / SAMPLES - System.nanoTime());
+        SizeSample sample = watchStorage(east, west, start + LENGTH.toNanos() * i / SAMPLES);
         for (Future<?> each : ticking) {
           if (each.isDone()) {
             each.get();
@@ -111,7 +112,9 @@ class AgeingRun {
         }
         logs.assertNoFailure();
         injectFault(i, east);
-        history.add(sample(east, fs, west, westFs, worker));
+        addTrees(sample, fs, westFs);
+        addProcesses(sample, east, west, worker);
+        history.add(sample.sizes());
         Files.write(Checkout.root().resolve("ops/target/ageing.tsv"), history.table());
       }
       load.shutdown();
@@ -159,6 +162,7 @@ class AgeingRun {
         oncefs.chunkserver.memory = 64 MiB
         oncefs.chunkserver.tier-cache = 6 MiB
         oncefs.master.tables-rows = 1 MiB
+        oncefs.master.tables-write-buffer = 1 MiB
         oncefs.master.snapshot-entries = 500
         oncefs.master.snapshot-keeps-entries = 1000
         oncefs.master.trash = %d ms
@@ -264,18 +268,35 @@ class AgeingRun {
     }
   }
 
-  private Map<Size, Long> sample(
-      LiveCluster east, OnceFs eastFs, LiveCluster west, OnceFs westFs, Worker worker)
+  /** Returns the mean sizes of the directories and tables, which vary from second to second. */
+  private static SizeSample watchStorage(LiveCluster east, LiveCluster west, long endNanos)
       throws Exception {
-    SizeSample sample = new SizeSample();
-    sample.addCluster("east", east);
-    sample.addCluster("west", west);
+    List<SizeSample> samples = new ArrayList<>();
+    do {
+      SizeSample sample = new SizeSample();
+      sample.addStorage("east", east);
+      sample.addStorage("west", west);
+      samples.add(sample);
+      TimeUnit.NANOSECONDS.sleep(Math.min(STORAGE_PAUSE.toNanos(), endNanos - System.nanoTime()));
+    } while (endNanos - System.nanoTime() > 0);
+    SizeSample mean = new SizeSample();
+    mean.addMean(samples);
+    return mean;
+  }
+
+  private static void addTrees(SizeSample sample, OnceFs eastFs, OnceFs westFs) throws IOException {
     for (String each : TREES) {
       sample.addTree("east " + each, eastFs, each);
     }
     for (String each : List.of("/mirror", "/cold", "/archive")) {
       sample.addTree("west " + each, westFs, each);
     }
+  }
+
+  private void addProcesses(SizeSample sample, LiveCluster east, LiveCluster west, Worker worker)
+      throws Exception {
+    sample.addProcesses("east", east);
+    sample.addProcesses("west", west);
     sample.addProcess("sink", worker.pid());
     sample.addProcess("writer", ProcessHandle.current().pid());
     for (Map.Entry<String, Process> each : processes.entrySet()) {
@@ -283,7 +304,6 @@ class AgeingRun {
         sample.addProcess(each.getKey(), each.getValue().pid());
       }
     }
-    return sample.sizes();
   }
 
   private void assertProcessesRun() throws IOException {

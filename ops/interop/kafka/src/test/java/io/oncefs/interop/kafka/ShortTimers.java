@@ -36,6 +36,8 @@ final class ShortTimers {
         new Edit(MASTER + "archive/ArchiveSettings.java", "TimeUnit.DAYS.toMillis(1)", millis),
         // The size of a segment of the Raft log, which is purged in whole segments.
         new Edit(MASTER + "ratis/storage/RaftSizes.java", "MIB, 8L * MIB,", "MIB, MIB / 4,"),
+        // The size at which the masters' RocksDB replaces its manifest.
+        new Edit(MASTER + "tables/rocksdb/RocksSettings.java", "MAX = 4 << 20", "MAX = 64 << 10"),
         // The number of files whose chunks a client caches.
         new Edit(
             "client/api/src/main/java/io/oncefs/client/session/ClusterSession.java",

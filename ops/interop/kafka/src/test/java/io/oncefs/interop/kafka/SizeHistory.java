@@ -5,12 +5,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** Holds samples of many sizes, and finds the sizes that do not level off. */
 final class SizeHistory {
   /** The last third may exceed the middle third by this share. */
   private static final double GROWTH_MAX = 0.1;
+
+  /**
+   * The means of a queue that fills and empties differ by chance. An excess over the share counts
+   * as noise up to this many standard errors.
+   */
+  private static final double STANDARD_ERRORS = 3;
 
   /**
    * The unit of a size. A size that is near zero varies by more than a tenth, so each unit has a
@@ -38,10 +45,12 @@ final class SizeHistory {
 
   /** Returns the mean of a size in the first (0), middle (1) or last (2) third of the samples. */
   double mean(Size size, int third) {
+    return values(size, third).average().orElseThrow();
+  }
+
+  private DoubleStream values(Size size, int third) {
     return samples.subList(samples.size() * third / 3, samples.size() * (third + 1) / 3).stream()
-        .mapToLong(each -> each.getOrDefault(size, 0L))
-        .average()
-        .orElseThrow();
+        .mapToDouble(each -> each.getOrDefault(size, 0L));
   }
 
   private List<Size> sizes() {
@@ -57,7 +66,30 @@ final class SizeHistory {
   }
 
   private boolean isNoise(Size size) {
-    return mean(size, 2) - mean(size, 1) <= size.unit().noise;
+    double excess = mean(size, 2) - mean(size, 1) * (1 + GROWTH_MAX);
+    return mean(size, 2) - mean(size, 1) <= size.unit().noise
+        || excess <= STANDARD_ERRORS * Math.hypot(standardError(size, 1), standardError(size, 2));
+  }
+
+  /**
+   * Returns the standard error of the mean of a third. It comes from the scatter around the line
+   * that fits that third, so a steady growth does not count as scatter.
+   */
+  private double standardError(Size size, int third) {
+    double[] values = values(size, third).toArray();
+    int count = values.length;
+    double mean = mean(size, third);
+    double xx = 0;
+    double xy = 0;
+    double yy = 0;
+    for (int i = 0; i < count; i++) {
+      double x = i - (count - 1) / 2.0;
+      double y = values[i] - mean;
+      xx += x * x;
+      xy += x * y;
+      yy += y * y;
+    }
+    return count < 3 ? 0 : Math.sqrt(Math.max(0, yy - xy * xy / xx) / (count - 2) / count);
   }
 
   /** Describes the sizes that still grow. */

@@ -27,4 +27,20 @@ class SizeHistoryTest {
     assertEquals(List.of("late: 0, 0, 1048576", "leak: 1095, 1295, 1495"), history.growing());
     assertEquals(List.of("tiny: 0, 0, 1"), history.excused());
   }
+
+  @Test
+  void scatterExcusesAQueueButNotALeakBeneathIt() {
+    SizeHistory history = new SizeHistory();
+    for (long i = 0; i < 60; i++) {
+      long queued = i % 13 == 0 ? 200 : 0;
+      history.add(
+          Map.of(
+              new Size("queue", Unit.ITEMS),
+              i == 45 || i == 48 ? 200 : queued,
+              new Size("leak", Unit.ITEMS),
+              queued + 10 * i));
+    }
+    assertEquals(List.of("leak: 115, 315, 505"), history.growing());
+    assertEquals(List.of("queue: 20, 20, 30"), history.excused());
+  }
 }

@@ -88,13 +88,25 @@ final class SizeSample {
     }
   }
 
-  /** Measures each process, directory and table of a cluster. */
-  void addCluster(String site, LiveCluster cluster) throws Exception {
+  void addProcesses(String site, LiveCluster cluster) throws Exception {
+    for (Map.Entry<String, Long> each : cluster.pids().entrySet()) {
+      addProcess(site + " " + each.getKey(), each.getValue());
+    }
+  }
+
+  /** Adds the mean of several samples. A size that one of them lacks is zero there. */
+  void addMean(List<SizeSample> samples) {
+    Map<Size, Long> sums = new HashMap<>();
+    samples.forEach(each -> each.sizes.forEach((size, n) -> sums.merge(size, n, Long::sum)));
+    sums.forEach((size, sum) -> sizes.put(size, Math.round((double) sum / samples.size())));
+  }
+
+  /** Measures each directory and table of a cluster. */
+  void addStorage(String site, LiveCluster cluster) throws Exception {
     addFiles(site, cluster.directory());
     for (Map.Entry<String, Long> each : cluster.pids().entrySet()) {
       String name = site + " " + each.getKey();
       Path directory = cluster.directory().resolve(each.getKey());
-      addProcess(name, each.getValue());
       if (each.getKey().startsWith("master")) {
         addRows(name, () -> latestSnapshot(directory), (family, key) -> tableOf(key));
       } else if (each.getKey().startsWith("chunkserver")) {

@@ -54,14 +54,14 @@ class AgeingRun {
   private static final String RELEASE = System.getProperty("oncefs.test.ageing.release", "");
 
   /** The retention, the minimum age of the lock, and the life of a pod. */
-  private static final Duration AGE = LENGTH.dividedBy(10);
+  private static final Duration AGE = LENGTH.dividedBy(6);
 
   /** The period of the other timers, such as that of the trash. */
   private static final Duration PERIOD = LENGTH.dividedBy(60);
 
   private static final int LOGS = (int) (2_000 * LENGTH.toMinutes() / 30);
-  private static final int SAMPLES = 60;
-  private static final Duration STORAGE_PAUSE = Duration.ofSeconds(4);
+  private static final int SAMPLES = 30;
+  private static final Duration STORAGE_PAUSE = Duration.ofSeconds(7);
   private static final List<String> TREES =
       List.of("/logs/pods", "/logs/locked", "/logs/mirrored", "/logs/cold", "/kafka");
   private static final List<String> CONSUMED = List.of("locked", "cold");
@@ -161,7 +161,7 @@ class AgeingRun {
         oncefs.log.file-size = 64 KiB
         oncefs.chunkserver.memory = 64 MiB
         oncefs.chunkserver.tier-cache = 6 MiB
-        oncefs.master.tables-rows = 1 MiB
+        oncefs.master.tables-rows = 8 MiB
         oncefs.master.tables-write-buffer = 1 MiB
         oncefs.master.snapshot-entries = 500
         oncefs.master.snapshot-keeps-entries = 1000

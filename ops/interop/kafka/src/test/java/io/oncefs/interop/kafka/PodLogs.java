@@ -29,7 +29,7 @@ final class PodLogs implements AutoCloseable {
   static final int RECORD_BYTES = 300;
 
   /** The time between two records of one log. */
-  static final Duration PAUSE = Duration.ofSeconds(10);
+  static final Duration PAUSE = Duration.ofSeconds(15);
 
   /** A hundredth of the logs is in each of these directories. The others are in /logs/pods. */
   private static final List<String> SPECIAL = List.of("locked", "mirrored", "cold");

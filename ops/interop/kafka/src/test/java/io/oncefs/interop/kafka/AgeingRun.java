@@ -89,7 +89,7 @@ class AgeingRun {
         OnceFs westFs = west.client();
         OnceFs fs = east.client();
         PodLogs logs = new PodLogs(fs, LOGS, AGE)) {
-      restartWith(west, classes, "");
+      restartWith(west, classes, "oncefs.log.file-size = 4 KiB\n");
       String endpoint = "http://127.0.0.1:" + west.addGateway(0);
       westFs.mkdirs("/cold");
       westFs.mkdirs("/archive");
@@ -205,7 +205,7 @@ class AgeingRun {
     east.oncefs("lock", "set", "/logs/locked", "--min-age", age);
     east.oncefs("tier", "set", "cold", "s3://cold", "--endpoint", endpoint, "--min-size", "1");
     east.oncefs("policy", "set", "/logs/cold", "--tier", "cold", "--after", period);
-    east.oncefs("feed", "enable", "/logs/mirrored", "--max-age", age);
+    east.oncefs("feed", "enable", "/logs/mirrored", "--max-age", AGE.toSeconds() / 3 + "s");
     start(
         "mirror",
         west.command("mirror", "run", "--from", east.masters(), "/logs/mirrored", "/mirror"));
@@ -317,8 +317,12 @@ class AgeingRun {
   /** Checks the formula of ops/docs/disks.md. The logs that move to the tier are left out. */
   private static void assertFormulaHolds(SizeHistory history, LiveCluster cluster)
       throws IOException {
-    double appendsPerSecond = 0.99 * LOGS / PodLogs.PAUSE.toSeconds();
-    double expected = 3 * 1.25 * AGE.toSeconds() * appendsPerSecond * (PodLogs.RECORD_BYTES + 64);
+    double logs = 0.99 * LOGS;
+    double appendsPerSecond = logs / PodLogs.PAUSE.toSeconds();
+    double expected =
+        3
+            * 1.25
+            * (AGE.toSeconds() * appendsPerSecond * (PodLogs.RECORD_BYTES + 100) + 1_600 * logs);
     double measured = 0;
     for (String server : cluster.chunkservers()) {
       for (String each : List.of("db", "bulk")) {

@@ -22,9 +22,24 @@ final class ShortTimers {
 
   private ShortTimers() {}
 
+  /** Release 0.4.0 compacts after every deletion, so it lacks this class. */
+  private static Edit compactionWait(Duration period) {
+    return new Edit(
+        "storage-rocksdb/src/main/java/io/oncefs/storage/rocksdb/space/Garbage.java",
+        "Duration.ofDays(1)",
+        "Duration.ofMillis(" + 4 * period.toMillis() + ")");
+  }
+
   private static List<Edit> edits(Duration period) {
     String millis = period.toMillis() + "L";
     return List.of(
+        // Measuring a heap pauses a chunkserver. The leader would avoid it for longer each time.
+        new Edit(MASTER + "policy/Liveness.java", "STRIKES_MAX = 6", "STRIKES_MAX = 0"),
+        // The smallest size at which a server's log can be rotated.
+        new Edit(
+            "ops/server/src/main/java/io/oncefs/ops/config/DaemonSettings.java",
+            " FILE_SIZE, Rule.size(64 << 10",
+            " FILE_SIZE, Rule.size(1 << 10"),
         new Edit(
             MASTER + "core/requests/Requests.java",
             "millis + Limits.REQUEST_RETENTION_MILLIS",
@@ -65,7 +80,11 @@ final class ShortTimers {
     command.add(Path.of(System.getProperty("java.home"), "bin", "javac").toString());
     command.addAll(List.of("-proc:none", "-nowarn", "-d", classes.toString()));
     command.addAll(List.of("-cp", Checkout.distribution().resolve("lib") + "/*"));
-    for (Edit each : edits(period)) {
+    List<Edit> edits = new ArrayList<>(edits(period));
+    if (commit.isEmpty()) {
+      edits.add(compactionWait(period));
+    }
+    for (Edit each : edits) {
       String source = source(each.file(), commit);
       assertEquals(2, source.split(Pattern.quote(each.original()), -1).length, each.toString());
       Path copy = classes.resolve(Path.of(each.file()).getFileName());

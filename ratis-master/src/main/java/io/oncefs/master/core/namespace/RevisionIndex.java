@@ -49,6 +49,12 @@ public final class RevisionIndex {
         : stored;
   }
 
+  /** Returns how many revisions a file has begun since the last restore, up to two. */
+  public int revisionsSinceRestore(FileRow row) {
+    long since = restoredBelow == 0 ? 0 : Math.max(0, of(row).latest() - restoredBelow);
+    return since > 0 && since == gap ? 1 : (int) Math.min(2, since);
+  }
+
   /** Returns the complete status of the row at a path. */
   public FileStatus status(String path, FileRow row) {
     return FileTree.status(path, row).with(of(row));

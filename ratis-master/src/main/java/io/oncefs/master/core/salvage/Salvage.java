@@ -8,11 +8,14 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.chunks.WriterHandovers;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.RevisionIndex;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.core.servers.Registry;
@@ -145,6 +148,25 @@ public final class Salvage {
         lostAndFound.create(
             new SalvageRow(Kind.DETACHED, chunk.file(), chunk.start()), options, nowMillis);
     return link(created, chunk, replicas);
+  }
+
+  /**
+   * Returns whether anything but the salvage has changed a file's bytes since the restore. A late
+   * chunk must not continue such a file. Readers could not tell it from new appends, and would skip
+   * or repeat records.
+   */
+  public static boolean hasMovedOn(RowSource rows, FileId id) {
+    FileRow file = new FileTree(rows).row(id);
+    int revisions = file == null ? 0 : new RevisionIndex(rows).revisionsSinceRestore(file);
+    if (file == null || revisions == 0) {
+      return false;
+    }
+    ChunkId lastId = file.lastChunk();
+    ChunkRow last = lastId == null ? null : new ChunkIndex(rows).row(lastId);
+    return revisions > 1
+        || rows.rows(NamespaceTables.SALVAGED).get(id) == null
+        || last == null
+        || !(last.isOpen() || last.start() + last.sealedLength() == file.sealedLength());
   }
 
   /**

@@ -10,6 +10,7 @@ import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.salvage.Salvage;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.leader.salvage.FoundChunks.Found;
@@ -399,7 +400,9 @@ public final class Salvager implements LostChunks {
             : new Predecessor(predecessor.chunk(), predecessor.sealedAt(), List.of()),
         Math.max(1, description.replicas().size()),
         chunk.replicas,
-        replaced.contains(chunk.id) || (!chunk.trusted && needsKey(description.file())));
+        replaced.contains(chunk.id)
+            || (!chunk.trusted && needsKey(description.file()))
+            || environment.views().read(rows -> Salvage.hasMovedOn(rows, description.file())));
   }
 
   private boolean needsKey(FileId file) {

@@ -2,6 +2,7 @@ package io.oncefs.master;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.DataDirectory;
+import io.oncefs.common.IdGaps;
 import io.oncefs.master.archive.ArchiveReader;
 import io.oncefs.master.archive.ArchiveStore;
 import io.oncefs.master.archive.ArchivedTables;
@@ -38,11 +39,8 @@ import java.util.List;
  * backup or an archive. It works on a copy, and leaves the source unchanged.
  */
 public final class MetadataRestore {
-  /** Exceeds the number of ids that masters can allocate in a minute. */
-  private static final long IDS_PER_MINUTE = 1L << 32;
-
   private static final long IDS_PER_MILLISECOND =
-      IDS_PER_MINUTE / Duration.ofMinutes(1).toMillis() + 1;
+      IdGaps.RESTORE_MIN / Duration.ofMinutes(1).toMillis() + 1;
 
   private static final Instant ID_EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -236,6 +234,6 @@ public final class MetadataRestore {
    */
   static long idFloor(long wallMillis) {
     long millis = wallMillis - ID_EPOCH.toEpochMilli();
-    return Math.max(IDS_PER_MINUTE, Math.multiplyExact(millis, IDS_PER_MILLISECOND));
+    return Math.max(IdGaps.RESTORE_MIN, Math.multiplyExact(millis, IDS_PER_MILLISECOND));
   }
 }

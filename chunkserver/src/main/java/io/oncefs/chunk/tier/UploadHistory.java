@@ -1,5 +1,6 @@
 package io.oncefs.chunk.tier;
 
+import io.oncefs.common.IdGaps;
 import io.oncefs.protocol.tier.TierUpload;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,9 +14,6 @@ import java.util.List;
 public final class UploadHistory {
   /** Beyond this number, the locations that have been unused for longest are forgotten. */
   static final int LOCATIONS_MAX = 256;
-
-  /** A restore of the masters raises the numbers of uploads by more than this. */
-  private static final long RESTORE_GAP_MIN = 1L << 31;
 
   private final Storage storage;
 
@@ -63,7 +61,8 @@ public final class UploadHistory {
     for (TierUpload each : storage.read()) {
       if (!each.tier().name().equals(upload.tier().name())
           || !each.wentTo(upload.tier())
-          || Math.abs(upload.attempt() - each.attempt()) > RESTORE_GAP_MIN) {
+          || IdGaps.isRestoreBetween(each.attempt(), upload.attempt())
+          || IdGaps.isRestoreBetween(upload.attempt(), each.attempt())) {
         kept.add(each);
       } else if (each.attempt() >= upload.attempt()) {
         return;

@@ -1,5 +1,6 @@
 package io.oncefs.client;
 
+import io.oncefs.client.core.PositionRule;
 import io.oncefs.protocol.file.Revisions;
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A file begins in revision 0. A new revision begins at its end when it is truncated, and when
  * it first grows after a restore of the masters or the promotion of a mirror. A file's {@linkplain
  * FileInfo#originalId original id}, a length and the revision {@linkplain #at at} that length
- * identify all bytes before that length. So store the revision with an offset, and compare it
- * before you continue there.
+ * identify all bytes before that length. So store the revision with an offset, and check it with
+ * {@link #proves} before you continue there.
  *
  * <p>Below feature level 9, no new revision begins. A file remembers 16 revisions. The bytes of
  * older ones then count as changed.
@@ -36,6 +37,15 @@ public final class FileRevisions {
   /** Returns the revision of the last byte before a length; 0 for the length 0. */
   public long at(long length) {
     return revisions.at(length).number();
+  }
+
+  /**
+   * Returns whether the bytes before an offset are still those that had a revision then.
+   *
+   * @param length the length of the file that has these revisions
+   */
+  public boolean proves(long offset, long revision, long length) {
+    return PositionRule.judge(new PositionRule.Mark(offset, revision), length, revisions).isSame();
   }
 
   /** Returns the offset at which the revision {@linkplain #at at} a length begins. */

@@ -3,6 +3,7 @@ package io.oncefs.client.consume;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.PositionRule;
 import io.oncefs.client.session.SharedChunks;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.MasterReply;
@@ -222,7 +223,8 @@ final class Adoption {
         position.offset() == 0
             || old.originalId() == position.originalId()
             || old.equals(sources.get(position.file()));
-    Position checked = position.offset() == old.offset() ? position.with(old.checksum()) : position;
+    Position checked =
+        position.offset() == old.offset() ? position.withChecksum(old.checksum()) : position;
     return copy.matches(checked)
         .thenApply(
             same ->
@@ -243,7 +245,8 @@ final class Adoption {
     return SharedChunks.end(context.session(), old.file(), position.file(), from)
         .thenApply(
             end -> {
-              long unchanged = old.unchangedBytes(kept.length(), kept.revisions());
+              long unchanged =
+                  PositionRule.judge(old.mark(), kept.length(), kept.revisions()).end();
               long same = Math.min(end, unchanged);
               boolean isKnown = from < end && (unchanged == old.offset() || end != unchanged);
               return isKnown && same < position.offset()
@@ -256,7 +259,7 @@ final class Adoption {
   private static CompletableFuture<Optional<Match>> compare(
       Position old, MeasuredFile original, Position position, MeasuredFile copy) {
     Measurement kept = original.measurement();
-    long unchanged = old.unchangedBytes(kept.length(), kept.revisions());
+    long unchanged = PositionRule.judge(old.mark(), kept.length(), kept.revisions()).end();
     CompletableFuture<Boolean> hasUnread =
         unchanged == kept.length() || copy.measurement().length() < kept.length()
             ? completedFuture(unchanged == kept.length())
@@ -273,7 +276,8 @@ final class Adoption {
                       : position;
               boolean unmoved = next.offset() == old.offset() && unchanged == old.offset();
               return same
-                  ? Optional.of(new Match(next.with(unmoved ? old.checksum() : null), old, whole))
+                  ? Optional.of(
+                      new Match(next.withChecksum(unmoved ? old.checksum() : null), old, whole))
                   : Optional.empty();
             });
   }

@@ -253,6 +253,7 @@ public final class ConsumerReset {
     // The age of earlier bytes is not known, so they count as old.
     positions.add(
         old.since(to.offset() < old.offset() ? 0 : old.sinceMillis())
+            .atFileStart()
             .at(to.offset(), file.revisions()));
     return completedFuture(new Outcome(positions, pathsOf(inputs), Skip.Totals.NONE, List.of()));
   }

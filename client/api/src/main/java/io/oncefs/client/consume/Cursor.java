@@ -44,10 +44,9 @@ record Cursor(
 
   static final String MAGIC = "oncefs-cursor ";
 
-  /** Begins the note with the checksum of the position in the line before. */
-  private static final String CHECKSUM = CursorNotes.PREFIX + "crc ";
-
-  private static final String CUT = CursorNotes.PREFIX + "cut ";
+  /** A note with a part of the history of the position before it. */
+  private static final Pattern DETAIL =
+      Pattern.compile(CursorNotes.PREFIX + "(crc|cut|reach) (.*)");
 
   private static final String VERSION = "1";
   private static final Pattern COMMIT = Pattern.compile("commit ([1-9]\\d*) (-?\\d+)");
@@ -101,7 +100,7 @@ record Cursor(
       return whole;
     }
     // The checksums and cuts must not lower the number of files that a consumer can have.
-    List<Position> bare = positions.stream().map(each -> each.with(null)).toList();
+    List<Position> bare = positions.stream().map(each -> each.with(ReadHistory.NONE)).toList();
     return commit(text, new Changes(bare, List.of()), notes, sequence, millis);
   }
 
@@ -113,15 +112,8 @@ record Cursor(
       StringBuilder text, Changes changes, CursorNotes notes, long sequence, long millis) {
     changes.dropped().forEach(each -> text.append("drop ").append(each.text()).append('\n'));
     for (Position each : changes.moved()) {
-      text.append("at ").append(each.with(null).text()).append('\n');
-      Position.Checksum checksum = each.checksum();
-      if (checksum != null) {
-        text.append(CHECKSUM).append(checksum.text()).append('\n');
-      }
-      Position.Cut cut = each.cut();
-      if (cut != null) {
-        text.append(CUT).append(cut.text()).append('\n');
-      }
+      text.append("at ").append(each.with(ReadHistory.NONE).text()).append('\n');
+      each.history().notes().forEach(note -> text.append(CursorNotes.PREFIX + note + "\n"));
     }
     text.append(notes.text());
     text.append("commit ").append(sequence).append(' ').append(millis).append('\n');
@@ -165,16 +157,15 @@ record Cursor(
           sequence = next;
           millis = Long.parseLong(commit.group(2));
           checkpointBytes = checkpointBytes == 0 ? seenBytes : checkpointBytes;
-        } else if (line.startsWith(CHECKSUM) || line.startsWith(CUT)) {
+        } else if (DETAIL.matcher(line).matches()) {
           Position position = Position.parse(afterKeyword(previous));
           if (position == null) {
             return null;
           }
-          positions.put(
-              position.key(),
-              line.startsWith(CUT)
-                  ? position.withCut(Position.Cut.parse(line.substring(CUT.length())))
-                  : position.with(Position.Checksum.parse(line.substring(CHECKSUM.length()))));
+          String note = line.substring(CursorNotes.PREFIX.length());
+          positions.computeIfPresent(
+              position.key(), (key, known) -> known.with(known.history().withNote(note)));
+          continue;
         } else if (line.startsWith(CursorNotes.PREFIX)) {
           notes = notes.read(line, unvouched::add);
         } else if (!apply(line, positions) || positions.size() > POSITIONS_MAX) {

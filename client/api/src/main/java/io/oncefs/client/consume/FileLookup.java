@@ -4,18 +4,24 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.PositionRule.Evidence;
+import io.oncefs.client.core.PositionRule.Verdict;
 import io.oncefs.client.core.RecordEnds;
 import io.oncefs.client.core.RestoreMark;
 import io.oncefs.client.session.SharedChunks;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.FileId;
+import io.oncefs.common.IdGaps;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties.Attribute;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.file.Revisions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,9 +38,6 @@ final class FileLookup {
       Set.of(Failure.Kind.TRIMMED, Failure.Kind.TRUNCATED);
 
   private static final int ATTEMPTS_MAX = 4;
-
-  /** A restore raises ids and revisions by more than this above all earlier ones. */
-  static final long RESTORE_GAP_MIN = 1L << 31;
 
   private static final long SALVAGE_PAUSE_NANOS = 200_000_000;
 
@@ -128,7 +131,7 @@ final class FileLookup {
     long length = file().measurement().length();
     Revisions revisions = file().measurement().revisions();
     boolean isShort = length < Math.max(probe.position().offset(), probe.bound());
-    boolean isRestored = revisions.pending() || revisions.latest() > RESTORE_GAP_MIN;
+    boolean isRestored = revisions.pending() || IdGaps.isRestoreBetween(0, revisions.latest());
     boolean hasChanged =
         reply.status().sealedLength() > length || !reply.status().revisions().equals(revisions);
     if (!isShort || !(reply.awaitsSalvage() || (isRestored && hasChanged))) {
@@ -152,47 +155,45 @@ final class FileLookup {
         file().measurement().with(RecordEnds.parse(valueOf(RecordEnds.ATTRIBUTE, attributes)));
     return restoredLength(attributes, measurement)
         .thenCombine(
-            isSalvaged(measurement),
-            (restored, salvaged) ->
+            evidence(measurement),
+            (restored, evidence) ->
                 new Probe.Measured(
                     status,
                     measurement,
                     millis,
                     Math.min(restored, measurement.length()),
-                    salvaged));
+                    evidence));
   }
 
-  /**
-   * After a restore of the masters, the chunks that the salvage puts back begin a new revision.
-   * They differ from later appends by their ids, which are from before the restore. The lost
-   * masters may have replaced the bytes that were read, so the checksum must match too.
-   */
-  private CompletableFuture<Boolean> isSalvaged(Measurement measurement) {
-    long offset = probe.position().offset();
-    Revisions revisions = measurement.revisions();
-    Revisions.Entry found = revisions.at(offset);
-    if (offset > measurement.length()
-        || found.number() - probe.position().revision() <= RESTORE_GAP_MIN
-        || revisions.at(found.start()).number() != probe.position().revision()
-        // The salvage's revision hides that of a truncation to the same offset.
-        || file().reader().wasTruncatedTo(found.start())
-        || revisions.origin() != 0) {
-      return completedFuture(false);
+  /** Fetches the chunks and the checksum, unless the revisions alone settle the position. */
+  private CompletableFuture<Evidence> evidence(Measurement measurement) {
+    Position position = probe.position();
+    Verdict verdict = position.judge(measurement.length(), measurement.revisions(), Evidence.NONE);
+    if (verdict.isSame() || verdict.kind() == Verdict.Kind.CUT) {
+      return completedFuture(Evidence.NONE);
     }
+    long furthest = position.mark().max(position.history().reach()).offset();
+    return chunks(Math.max(0, verdict.end() - 1), furthest, new ArrayList<>())
+        .thenCombine(
+            file().matches(position),
+            (listed, same) ->
+                Evidence.of(id, listed.layoutOrPlain(), listed.chunks(), 0, !same.orElse(true)));
+  }
+
+  private CompletableFuture<MasterReply.Chunks> chunks(long from, long to, List<ChunkInfo> all) {
     return context
         .session()
-        .ask(new MasterRequest.ListChunks(id, offset - 1, 1, true), MasterReply.Chunks.class)
+        .ask(
+            new MasterRequest.ListChunks(id, from, Limits.PAGE_MAX, true), MasterReply.Chunks.class)
         .thenCompose(this::requireUnedited)
-        .thenApply(
-            page ->
-                page.chunks().stream()
-                    .anyMatch(
-                        each ->
-                            each.wasAppendedTo(id)
-                                && each.start() >= found.start()
-                                && found.number() - each.description().chunk().value()
-                                    > RESTORE_GAP_MIN))
-        .thenCombine(file().matches(probe.position()), (old, same) -> old && same.orElse(true));
+        .thenCompose(
+            page -> {
+              all.addAll(page.chunks());
+              long end = all.isEmpty() ? to : all.get(all.size() - 1).end();
+              return page.complete() || end >= to || end <= from
+                  ? completedFuture(new MasterReply.Chunks(all, true, page.layout(), null))
+                  : chunks(end, to, all);
+            });
   }
 
   /** A listing after an edit may lack a chunk that the measured file had. */

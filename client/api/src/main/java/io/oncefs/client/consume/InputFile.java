@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failure.Kind;
+import io.oncefs.client.core.PositionRule.Evidence;
+import io.oncefs.client.core.PositionRule.Verdict;
 import io.oncefs.client.core.RecordEnds;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
@@ -254,7 +256,7 @@ final class InputFile {
               entry.revisions(),
               finished,
               RecordEnds.NONE);
-      measured = new Probe.Measured(null, sealed, position.sinceMillis(), 0, false);
+      measured = new Probe.Measured(null, sealed, position.sinceMillis(), 0, Evidence.NONE);
       current = true;
       enter(State.EXAMINED);
     } else if (state == State.EXCLUDED || (state == State.EXAMINED && !current)) {
@@ -379,35 +381,19 @@ final class InputFile {
       return;
     }
     invalidate();
-    if (bound.planned() == null) {
-      position =
-          found.salvaged()
-              ? position.beforeCut()
-              : position.withCutChecked(file.length(), file.revisions());
+    Range planned = bound.planned();
+    Verdict verdict =
+        (planned == null ? position : planned.to())
+            .judge(file.length(), file.revisions(), found.evidence());
+    if (planned == null && verdict.isSame()) {
+      position = position.after(verdict, file.revisions());
     }
-    if (found.salvaged()) {
-      renumber();
-    }
-    if (!location.vouched()
-        && (position.offset() != file.length()
-            || !position.isWithin(file.length(), file.revisions()))) {
+    if (!location.vouched() && (position.offset() != file.length() || !verdict.isSame())) {
       onUnvouched();
     } else if (passRestored(found.restoredLength())
-        && passCut(file)
-        && passCutBound(file)
+        && (planned == null ? passLoss(verdict) && passBound(file.length()) : passPlanned(verdict))
         && passTrim(file)) {
       beginScan(file);
-    }
-  }
-
-  /** Gives the positions the revisions that the same bytes have now. */
-  private void renumber() {
-    Range planned = bound.planned();
-    position = at(position.offset()).with(position.checksum());
-    if (planned != null) {
-      bound =
-          new Bound(
-              bound.offset(), new Range(planned.path(), planned.from(), at(planned.to().offset())));
     }
   }
 
@@ -438,46 +424,50 @@ final class InputFile {
     return passed;
   }
 
-  private boolean passCut(Measurement file) {
-    long unchanged = position.unchangedBytes(file.length(), file.revisions());
-    if (position.mayDifferBefore(unchanged, file.revisions())) {
-      return skipTo(
-          at(unchanged),
-          Kind.TRUNCATED,
-          path()
-              + " was read up to offset "
-              + position.offset()
-              + " after it was truncated. A restore or a failover has undone the truncation, so"
-              + " the file may have unread records before offset "
-              + unchanged
-              + ", and records that were read already after it");
+  private boolean passLoss(Verdict verdict) {
+    if (verdict.isSame()) {
+      return true;
     }
-    return position.isWithin(file.length(), file.revisions())
-        || skipTo(
-            position.afterCut(unchanged, file.revisions()),
-            Kind.TRUNCATED,
-            path()
-                + " was read up to offset "
-                + position.offset()
-                + ", but only its first "
-                + unchanged
-                + " bytes are still the same: it was truncated, or has lost its end in a restore or"
-                + " a failover"
-                + (position.mayRepeatAfter(unchanged, file.length(), file.revisions())
-                    ? ". If a salvage has put back records after offset "
-                        + unchanged
-                        + ", they may have been read already"
-                    : ""));
+    long count = verdict.resume() - verdict.doubtStart();
+    Skip skip =
+        new Skip(
+            path(),
+            verdict.doubtStart(),
+            count > 0 ? count : Skip.UNKNOWN,
+            path() + " was read up to offset " + position.beforeCut().offset() + describe(verdict),
+            "continuing at offset " + verdict.resume());
+    boolean skips = problems.skipsLoss(skip, Kind.TRUNCATED, verdict.resume());
+    if (skips) {
+      position = position.after(verdict, measurement().revisions());
+    }
+    return skips;
   }
 
-  private boolean passCutBound(Measurement file) {
-    Range planned = bound.planned();
-    long unchanged =
-        planned == null
-            ? file.length()
-            : planned.to().unchangedBytes(file.length(), file.revisions());
-    boolean isUndone = planned != null && planned.to().mayDifferBefore(unchanged, file.revisions());
-    long left = isUndone ? position.offset() : unchanged;
+  private static String describe(Verdict loss) {
+    if (loss.kind() == Verdict.Kind.UNDONE) {
+      return ", but a restore or a failover has undone a truncation or other change before that"
+          + " offset, so it may have unread records before offset "
+          + loss.resume();
+    }
+    return ", but only its first "
+        + loss.end()
+        + " bytes are known to be the same: it was truncated, or has changed in a restore or a"
+        + " failover"
+        + (loss.kind() == Verdict.Kind.CUT
+            ? ""
+            : ". The records from there to offset " + loss.resume() + " may have been read");
+  }
+
+  /** Only the bytes that the planner has seen are read, under the revisions that they have now. */
+  private boolean passPlanned(Verdict verdict) {
+    long left = verdict.isSame() ? bound.offset() : verdict.doubtStart();
+    if (position.offset() <= left) {
+      position = at(position.offset()).withChecksum(position.checksum());
+    }
+    return passBound(Math.max(left, position.offset()));
+  }
+
+  private boolean passBound(long left) {
     if (bound.equals(Bound.NONE) || left >= bound.offset()) {
       return true;
     }
@@ -485,15 +475,14 @@ final class InputFile {
         path()
             + " was to be read up to offset "
             + bound.offset()
-            + (isUndone
-                ? ", but a restore or a failover has replaced bytes before that offset"
-                : ", but was truncated to " + left + " bytes");
-    boolean skips =
-        problems.skipsLoss(
-            new Skip(path(), left, bound.offset() - left, problem, "ending there"),
-            Kind.TRUNCATED,
-            left);
-    bound = skips ? new Bound(left, planned) : bound;
+            + ", but was truncated, or changed by a restore or a failover, so it can be read only"
+            + " up to offset "
+            + left;
+    Skip skip = new Skip(path(), left, bound.offset() - left, problem, "ending there");
+    boolean skips = problems.skipsLoss(skip, Kind.TRUNCATED, left);
+    if (skips) {
+      bound = new Bound(left, bound.planned());
+    }
     return skips;
   }
 
@@ -571,7 +560,7 @@ final class InputFile {
       RecordScanner.Step step =
           scanner.next(position.offset(), result.uncountedBytesMax(), readBytes);
       if (step instanceof RecordScanner.Found record) {
-        Position next = at(record.end()).with(scanner.checksum(position.offset(), record));
+        Position next = at(record.end()).withChecksum(scanner.checksum(position.offset(), record));
         position = result.offer(path(), position, next, record.value()) ? next : position;
       } else if (step instanceof RecordScanner.Blank blank) {
         position = at(blank.end());

@@ -41,7 +41,7 @@ record MeasuredFile(FileReadSession reader, Measurement measurement) {
    * file lacks those offsets.
    */
   CompletableFuture<Optional<Boolean>> matches(Position position) {
-    Position.Checksum expected = position.checksum();
+    ReadHistory.Checksum expected = position.checksum();
     long end = position.offset();
     if (expected == null
         || end > measurement.length()
@@ -50,7 +50,7 @@ record MeasuredFile(FileReadSession reader, Measurement measurement) {
     }
     return read(end - expected.count(), end)
         .thenApply(
-            bytes -> Optional.of(Position.Checksum.of(bytes, 0, bytes.length).equals(expected)));
+            bytes -> Optional.of(ReadHistory.Checksum.of(bytes, 0, bytes.length).equals(expected)));
   }
 
   /** Reads the bytes between two offsets. */

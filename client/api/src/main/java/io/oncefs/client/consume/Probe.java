@@ -1,6 +1,7 @@
 package io.oncefs.client.consume;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.PositionRule.Evidence;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.List;
@@ -34,15 +35,14 @@ record Probe(
    * @param status null if the file is in the trash, or was not to be located
    * @param millis a wall-clock time before the measurement
    * @param restoredLength for a new file, the offset up to which it is a restored copy, or 0
-   * @param salvaged whether the bytes before the position are the ones that were read, although a
-   *     salvage has given them another revision
+   * @param evidence for the position that was asked about
    */
   record Measured(
       @Nullable FileStatus status,
       Measurement measurement,
       long millis,
       long restoredLength,
-      boolean salvaged)
+      Evidence evidence)
       implements Finding {}
 
   /** The file has a path, and so was not measured. */

@@ -216,8 +216,8 @@ final class RecordScanner {
   }
 
   /** Returns the checksum for the end of what the last step has {@link Found} at a position. */
-  Position.Checksum checksum(long position, Found found) {
-    return Position.Checksum.of(
+  ReadHistory.Checksum checksum(long position, Found found) {
+    return ReadHistory.Checksum.of(
         buffer, (int) Math.max(0, position - start), (int) (found.end() - start));
   }
 

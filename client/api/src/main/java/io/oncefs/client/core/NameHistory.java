@@ -2,6 +2,7 @@ package io.oncefs.client.core;
 
 import io.oncefs.common.Checks;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.IdGaps;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
@@ -20,12 +21,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class NameHistory {
-  /** A restore raises the ids by at least 2^32, and a promotion by at least 2^24. */
-  private static final long ID_GAP_MAX = 1L << 16;
-
-  /** A promotion raises the ids by less than this. */
-  private static final long RESTORE_GAP_MIN = 1L << 31;
-
   /** Another producer has committed the lost sequences, or later ones. */
   private static final long REPLACED = -1;
 
@@ -65,13 +60,6 @@ public final class NameHistory {
           || (last.sequence == sequence && id != 0 && last.id != 0 && last.id != id);
     }
 
-    /**
-     * Returns whether a restore may lie between this commit and a later one of the same cluster.
-     */
-    public boolean isBeforeRestore(Acknowledged later) {
-      return id != 0 && later.id - id >= RESTORE_GAP_MIN;
-    }
-
     /** Returns whether the masters must find it by its id, unless they have lost it. */
     public boolean isKeptBy(ClusterId asked, long nowMillis) {
       return id != 0 && asked.equals(cluster) && nowMillis < keptToMillis;
@@ -102,11 +90,6 @@ public final class NameHistory {
     this.consecutiveAfter = sequence;
   }
 
-  /** Returns whether both ids are known, and too close for a restore or promotion between them. */
-  public static boolean areClose(long one, long other) {
-    return one != 0 && other != 0 && Math.abs(one - other) <= ID_GAP_MAX;
-  }
-
   public Acknowledged committed() {
     return committed;
   }
@@ -126,7 +109,9 @@ public final class NameHistory {
     }
     // Only an open transaction has a new id. Any other may be from before a restore.
     boolean sameMasters =
-        begun.state() == State.OPEN && begun.id() > verifiedId && areClose(verifiedId, begun.id());
+        begun.state() == State.OPEN
+            && begun.id() > verifiedId
+            && IdGaps.areClose(verifiedId, begun.id());
     return highest() > 0 && !sameMasters;
   }
 
@@ -196,7 +181,7 @@ public final class NameHistory {
     if (next.sequence() > Math.max(highest(), lostTo) + 1) {
       consecutiveAfter = next.sequence();
     }
-    verifiedId = areClose(verifiedId, next.id()) ? verifiedId : 0;
+    verifiedId = IdGaps.areClose(verifiedId, next.id()) ? verifiedId : 0;
   }
 
   /**

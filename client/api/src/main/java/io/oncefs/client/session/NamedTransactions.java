@@ -8,6 +8,7 @@ import io.oncefs.client.core.NameHistory;
 import io.oncefs.client.core.NameHistory.Acknowledged;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.IdGaps;
 import io.oncefs.common.Printable;
 import io.oncefs.common.RecentlyUsed;
 import io.oncefs.protocol.BeginAndCommit;
@@ -141,9 +142,7 @@ public final class NamedTransactions {
   private CompletableFuture<MasterReply.Transaction> onCommitted(MasterReply.Transaction reply) {
     TransactionStatus status = reply.status();
     CompletableFuture<?> identified =
-        NameHistory.areClose(identifiedId, status.id())
-            ? completedFuture(status)
-            : identify(status);
+        IdGaps.areClose(identifiedId, status.id()) ? completedFuture(status) : identify(status);
     return identified.handle(
         (found, thrown) -> {
           synchronized (this) {
@@ -179,7 +178,7 @@ public final class NamedTransactions {
       return identify(begun)
           .thenCompose(asked -> findLoss(begun.name(), asked, committed, prepared));
     }
-    return begun.id() == 0 || NameHistory.areClose(identifiedId, begun.id())
+    return begun.id() == 0 || IdGaps.areClose(identifiedId, begun.id())
         ? completedFuture(begun)
         : identify(begun);
   }
@@ -202,7 +201,7 @@ public final class NamedTransactions {
         last.thenCompose(
             found ->
                 found.sequence() <= committed.sequence()
-                        || NameHistory.areClose(found.id(), committed.id())
+                        || IdGaps.areClose(found.id(), committed.id())
                     ? completedFuture(committed.isContradictedBy(found))
                     : mayBeReplaced(name, committed, found, asked));
     return commitLost.thenAcceptBoth(
@@ -224,7 +223,7 @@ public final class NamedTransactions {
     if (committed.isKeptBy(asked, clock.wallMillis())) {
       return isMissing(committed, asked, true);
     } else if (committed.cluster() == null || asked.equals(committed.cluster())) {
-      return completedFuture(committed.isBeforeRestore(last));
+      return completedFuture(IdGaps.isRestoreSince(committed.id(), last.id()));
     }
     LOG.warn(
         "sequence {} of {} was committed on another cluster, and another producer has continued"

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.core.PositionRule.Mark;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +40,9 @@ class CursorTest {
     Cursor cursor = Cursor.parse(STORED.getBytes(UTF_8));
     assertEquals(HEADER, cursor.header());
     assertEquals(
-        List.of(new Position(new Position.Key(-1, 5), 3, 12, 2, 300, false, "a b.log")),
+        List.of(
+            new Position(
+                new Position.Key(-1, 5), 3, 12, 2, 300, false, "a b.log", ReadHistory.NONE)),
         cursor.positions());
     assertEquals(List.of(2L, 400L), List.of(cursor.sequence(), cursor.committedMillis()));
   }
@@ -112,10 +115,7 @@ class CursorTest {
               random.nextLong(),
               random.nextBoolean(),
               names.get(random.nextInt(names.size())),
-              random.nextBoolean()
-                  ? null
-                  : new Position.Checksum(1 + random.nextInt(256), random.nextInt()),
-              null);
+              anyHistory(random));
       assertEquals(moved, Position.parse(moved.text()));
       model.remove(dropped);
       model.put(moved.key(), moved);
@@ -145,5 +145,18 @@ class CursorTest {
   void anInputIsStoredRelativeToItsCursor(String cursor, String input, String relative) {
     assertEquals(relative, CursorPaths.relativize(cursor, input));
     assertEquals(input, CursorPaths.resolve(cursor, relative));
+  }
+
+  private static ReadHistory anyHistory(SplittableRandom random) {
+    ReadHistory.Checksum checksum =
+        random.nextBoolean()
+            ? null
+            : new ReadHistory.Checksum(1 + random.nextInt(256), random.nextInt());
+    Mark cut = new Mark(random.nextLong(1, Long.MAX_VALUE), random.nextLong(Long.MAX_VALUE));
+    Mark reach =
+        random.nextBoolean() ? Mark.NONE : new Mark(random.nextLong(1, 99), random.nextLong(3));
+    return random.nextBoolean()
+        ? new ReadHistory(checksum, null, reach)
+        : new ReadHistory(null, new ReadHistory.Cut(cut, checksum), reach);
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FileMatcherTest {
   private static final Position READ =
-      new Position(new Position.Key(1, 100), 100, 42, 0, 0, false, "a");
+      new Position(new Position.Key(1, 100), 100, 42, 0, 0, false, "a", ReadHistory.NONE);
 
   private static FileStatus file(String name, long id, long origin) {
     return new FileStatus(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.core.PositionRule;
 import io.oncefs.client.core.RecordEnds;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
@@ -128,7 +129,7 @@ class InputSetTest {
         new Measurement(0, file.visible, Revisions.NONE, false, file.ends),
         0,
         0,
-        false);
+        PositionRule.Evidence.NONE);
   }
 
   private List<Delivery> read(Framing framing, Range range) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.PositionRule.Verdict;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.client.session.read.TailSession;
@@ -19,6 +20,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.cluster.SimNode;
 import io.oncefs.protocol.BeginAndCommit;
 import io.oncefs.protocol.ChunkRequest;
@@ -144,7 +146,9 @@ class DelayedRequestsTest {
     Probe.Measured found = await(lookUp(positionAt(4)));
 
     assertEquals(4, found.measurement().length());
-    assertFalse(found.salvaged());
+    assertEquals(
+        new Verdict(Verdict.Kind.CUT, 1, 1),
+        positionAt(4).judge(4, found.measurement().revisions(), found.evidence()));
   }
 
   @Test
@@ -186,7 +190,7 @@ class DelayedRequestsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 3})
+  @ValueSource(longs = {0, 1})
   void aTrimOfSalvagedBytesMakesALookupMeasureAgain(long listed) {
     change(id -> new FileChange.SetModified(id, LOG, 1));
     int backup = cluster.backUp();
@@ -196,7 +200,7 @@ class DelayedRequestsTest {
     holdNext(
         request -> request instanceof MasterRequest.ListChunks list && list.offset() == listed);
     CompletableFuture<Probe.Measured> found =
-        lookUp(positionAt(4).with(Position.Checksum.of("new".getBytes(UTF_8), 0, 3)));
+        lookUp(positionAt(4).withChecksum(ReadHistory.Checksum.of("new".getBytes(UTF_8), 0, 3)));
     Runnable lookup = await(held);
     change(id -> new FileChange.Trim(id, LOG, 4));
     lookup.run();
@@ -222,6 +226,25 @@ class DelayedRequestsTest {
   }
 
   @Test
+  void aLateChunkDoesNotContinueAFileThatHasChangedSinceTheRestore() {
+    change(id -> new FileChange.SetModified(id, LOG, 1));
+    file = change(id -> new MasterRequest.CreateFile(id, "/late", OPTIONS, true, true)).file();
+    int backup = cluster.backUp();
+    append("read");
+    cluster.servers.forEach(SimNode::kill);
+    restore(backup);
+    cluster.masters.forEach(SimMaster::endSalvageIfLeading);
+    await(client.session().pause(5 * SECOND));
+    change(id -> new FileChange.Concat(id, "/late", List.of(LOG), false));
+    change(id -> new FileChange.Truncate(id, "/late", 0));
+    cluster.servers.forEach(SimNode::start);
+    await(client.session().pause(60 * SECOND));
+
+    assertEquals(0, await(client.session().length(file)));
+    assertTrue(await(context().stat("/lost+found")).directory());
+  }
+
+  @Test
   void repeatedListingsFindAFileThatIsRenamedDuringOne() {
     holdNext(
         request ->
@@ -238,7 +261,7 @@ class DelayedRequestsTest {
 
   private Position positionAt(long offset) {
     Position.Key key = new Position.Key(context().cluster(), file.value());
-    return new Position(key, file.value(), offset, 0, 0, false, "log");
+    return new Position(key, file.value(), offset, 0, 0, false, "log", ReadHistory.NONE);
   }
 
   private CompletableFuture<Probe.Measured> lookUp(Position read) {

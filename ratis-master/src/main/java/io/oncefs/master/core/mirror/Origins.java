@@ -1,5 +1,6 @@
 package io.oncefs.master.core.mirror;
 
+import io.oncefs.common.IdGaps;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.RevisionIndex;
@@ -15,12 +16,6 @@ import io.oncefs.protocol.mirror.MirrorStep;
 
 /** Gives copies the truncations and revisions of their sources. See {@link RevisionIndex}. */
 final class Origins {
-  /** More than the truncations and the ids that a source can have used in a mirror's lag. */
-  private static final long GAP_MIN = 1L << 24;
-
-  /** Far less than the ids that a metadata restore skips. */
-  private static final long GAP_RANGE = 1L << 28;
-
   private final Namespace namespace;
   private final Counters counters;
   private final Stamp now;
@@ -62,7 +57,7 @@ final class Origins {
 
   private void store(FileRow file, Revisions revisions) {
     if (counters.get(Counter.REVISION_GAP) == 0) {
-      counters.add(Counter.REVISION_GAP, gap());
+      counters.add(Counter.REVISION_GAP, IdGaps.ofPromotion(now.wallMillis()));
     }
     namespace.set(NamespaceTables.REVISIONS, file.id(), revisions.forCopyOf(file.id()));
   }
@@ -81,12 +76,9 @@ final class Origins {
    * they parted.
    */
   void onPromotion() {
-    counters.add(Counter.REVISION_GAP, gap() - counters.get(Counter.REVISION_GAP));
-    counters.add(Counter.NEXT_FILE, gap());
-  }
-
-  /** It depends on the time, so that two promotions get different numbers. */
-  private long gap() {
-    return GAP_MIN + Math.floorMod(now.wallMillis(), GAP_RANGE);
+    counters.add(
+        Counter.REVISION_GAP,
+        IdGaps.ofPromotion(now.wallMillis()) - counters.get(Counter.REVISION_GAP));
+    counters.add(Counter.NEXT_FILE, IdGaps.ofPromotion(now.wallMillis()));
   }
 }

@@ -4,6 +4,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.common.FileId;
+import io.oncefs.common.IdGaps;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileLayout.Truncations;
@@ -43,13 +44,6 @@ public final class ChunkLocationCache {
   private static final int PAGE = 64;
   private static final int CHUNKS_MAX = 4_096;
   private static final long REFRESH_INTERVAL_NANOS = 5_000_000_000L;
-
-  /**
-   * A restore of the masters skips at least 2^32 ids, of which the earlier masters may have issued
-   * some. A wider gap than this between two chunks of a file therefore indicates a restore. It may
-   * also mean that the file was idle for billions of chunks, which only costs another lookup.
-   */
-  private static final long ID_GAP_MAX = 1L << 31;
 
   private final ClientContext context;
   private final FileId file;
@@ -100,19 +94,9 @@ public final class ChunkLocationCache {
     return newest;
   }
 
-  /** Whether the masters were restored between the opening of these two chunks of a file. */
-  static boolean isRestoreBetween(long earlier, long later) {
-    return earlier > 0 && later - earlier > ID_GAP_MAX;
-  }
-
   /** Returns the highest known revision of the file, or -1 if none is known. Thread-safe. */
   long revision() {
     return revision;
-  }
-
-  /** Whether a restore, or the promotion of a mirror, lies between two revisions of a file. */
-  static boolean isGapBetweenRevisions(long earlier, long later) {
-    return earlier >= 0 && later - earlier > ID_GAP_MAX;
   }
 
   static Failure restoredMeanwhile() {
@@ -270,7 +254,7 @@ public final class ChunkLocationCache {
         .thenCompose(
             answer -> {
               observe(answer.chunks());
-              if (isRestoreBetween(before, newest)) {
+              if (IdGaps.isRestoreSince(before, newest)) {
                 // The length, and perhaps this reply, come from the masters before the restore.
                 return OperationFailed.future(restoredMeanwhile());
               }
@@ -285,7 +269,7 @@ public final class ChunkLocationCache {
   /** Notes the newest chunk id, and empties the cache if that reveals a restore. */
   void observe(List<ChunkInfo> chunks) {
     long highest = highest(chunks);
-    if (isRestoreBetween(newest, highest)) {
+    if (IdGaps.isRestoreSince(newest, highest)) {
       byStart.clear();
     }
     newest = Math.max(newest, highest);
@@ -339,7 +323,7 @@ public final class ChunkLocationCache {
    */
   void addChunks(List<ChunkInfo> chunks, long seen, long provenLength) {
     observe(chunks);
-    if (seen == truncations.count() && !isRestoreBetween(highest(chunks), newest)) {
+    if (seen == truncations.count() && !IdGaps.isRestoreSince(highest(chunks), newest)) {
       cacheAll(chunks, provenLength);
     }
   }

@@ -102,11 +102,6 @@ public final class FileReadSession {
     return source.chunks().truncations().unchangedSince(0);
   }
 
-  /** Returns whether the last truncation to at most this length has left exactly this length. */
-  public boolean wasTruncatedTo(long length) {
-    return source.chunks().truncations().cuts().stream().anyMatch(each -> each.length() == length);
-  }
-
   /** Returns the number of truncations that the last {@link #length} refers to. */
   public long reportedTruncations() {
     return truncations;
@@ -174,20 +169,22 @@ public final class FileReadSession {
                 return OperationFailed.future(cut);
               }
               truncations = known.count();
-              revisions = measured.layout().revisions();
               reportedFirstOffset = measured.layout().firstOffset();
               finished = measured.layout().finished();
-              return confirmLength(measured.length(), before);
+              return confirmLength(measured.length(), before, measured.layout().revisions());
             });
   }
 
-  private CompletableFuture<Long> confirmLength(long length, long before) {
+  private CompletableFuture<Long> confirmLength(long length, long before, Revisions found) {
     if (length < before) {
       return OperationFailed.future(restores.rolledBack(before));
     }
     if (restores.isDue()) {
-      return restores.check(before).thenCompose(same -> confirmLength(length, before));
+      return restores
+          .check(before, revisions)
+          .thenCompose(same -> confirmLength(length, before, found));
     }
+    revisions = found;
     reportedLength = Math.max(reportedLength, length);
     return CompletableFuture.completedFuture(length);
   }
@@ -332,7 +329,7 @@ public final class FileReadSession {
     }
     Runnable again = () -> readSome(offset, count, provenLength, onBytes, onFailure);
     if (restores.isDue()) {
-      context.when(restores.check(provenLength), same -> again.run(), onFailure);
+      context.when(restores.check(provenLength, revisions), same -> again.run(), onFailure);
       return;
     }
     context.when(

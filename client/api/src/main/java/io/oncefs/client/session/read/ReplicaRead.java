@@ -7,6 +7,7 @@ import io.oncefs.client.session.read.ChunkLocationCache.CachedChunk;
 import io.oncefs.common.AttemptTimeout;
 import io.oncefs.common.Backoff;
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.IdGaps;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.ChunkInfo;
@@ -121,7 +122,7 @@ final class ReplicaRead {
   }
 
   private void locate() {
-    if (ChunkLocationCache.isRestoreBetween(initialNewestChunk, source.chunks().newest())) {
+    if (IdGaps.isRestoreSince(initialNewestChunk, source.chunks().newest())) {
       // The length was proven before the restore, so it says nothing about the new chunks.
       fail(ChunkLocationCache.restoredMeanwhile());
       return;

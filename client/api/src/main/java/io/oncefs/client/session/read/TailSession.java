@@ -64,6 +64,7 @@ public final class TailSession {
   private FileReadSession reader;
 
   private volatile Revisions revisions = Revisions.NONE;
+  private Revisions deliveredRevisions = Revisions.NONE;
   private @Nullable CompletableFuture<List<Slice>> pending;
   private boolean ended;
   private long position;
@@ -179,7 +180,7 @@ public final class TailSession {
       }
     } else if (restores.isDue()) {
       context.when(
-          restores.check(position),
+          restores.check(position, deliveredRevisions),
           same -> startOver(reader.truncations(), next),
           failure -> context.fail(next, failure));
     } else if (position < provenLength) {
@@ -258,6 +259,7 @@ public final class TailSession {
       return;
     }
     slices.forEach(each -> position += each.length());
+    deliveredRevisions = revisions;
     provenLength = Math.max(provenLength, position);
     pauses.reset();
     emptyLookups = 0;

@@ -149,8 +149,8 @@ public final class ObjectStore {
         ReadChannel channel = fs.channel(info.file());
         long end = info.start() + info.size();
         // The file may have been truncated meanwhile, and may have grown again.
-        if (channel.size() >= end
-            && channel.revisions().at(end) == info.file().revisions().at(end)) {
+        long length = channel.size();
+        if (channel.revisions().proves(end, info.file().revisions().at(end), length)) {
           return new Opened(object, info, channel);
         }
       } catch (NotFound replaced) {
@@ -458,9 +458,9 @@ public final class ObjectStore {
   }
 
   private static boolean hasOnlyGrown(FileInfo before, FileInfo now) {
+    long end = before.length();
     return now.id() == before.id()
-        && now.length() >= before.length()
-        && now.revisions().at(before.length()) == before.revisions().at(before.length());
+        && now.revisions().proves(end, before.revisions().at(end), now.length());
   }
 
   /** Moves an object to the trash. A key that does not exist is no error, unless it must match. */

@@ -48,7 +48,7 @@ record OwnRange(long file, long revision, long size, long start, long end, boole
 
   /** Whether a file is the one that was copied from, and has at most grown. */
   boolean isStillIn(FileInfo now) {
-    return now.id() == file && now.length() >= size && now.revisions().at(size) == revision;
+    return now.id() == file && now.revisions().proves(size, revision, now.length());
   }
 
   /** Whether the client has seen the object at this size. */

@@ -105,7 +105,6 @@ record SegmentName(long start, long end, long file, long revision, boolean open,
   /** Whether a file's bytes before the end are still those that were named, apart from trims. */
   boolean isUnchangedIn(FileInfo current) {
     return current.originalId() == file
-        && current.length() >= end
-        && current.revisions().at(end) == revision;
+        && current.revisions().proves(end, revision, current.length());
   }
 }

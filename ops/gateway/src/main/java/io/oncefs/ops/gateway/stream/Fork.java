@@ -46,8 +46,7 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
     }
     // The clone was made by path, and after the offset was checked.
     if (fs.channel(source).info().id() != from.info().id()
-        || from.channel().range(end.truncations()).unchangedLength() < end.position()
-        || from.channel().revisions().at(end.position()) != end.revision()) {
+        || !from.hasBytesBefore(end, from.channel().range(end.truncations()))) {
       throw StreamError.unavailable("the source was replaced or cut while it was forked");
     }
     if (from.caller().secure()) {

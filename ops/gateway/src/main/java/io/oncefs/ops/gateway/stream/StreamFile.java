@@ -123,15 +123,22 @@ public final class StreamFile {
     }
     ReadChannel.Range range = channel().range(known.truncations());
     OffsetSpace offsets = offsetsOf(range);
-    if (known.truncations() > range.truncations()
-        || known.position() > range.unchangedLength()
-        || known.revision() != offsets.at(known.position()).revision()) {
+    if (known.truncations() > range.truncations() || !hasBytesBefore(known, range)) {
       throw new StreamError(410, "the stream was cut below the offset, or never reached it");
     } else if (known.position() < range.firstOffset()) {
       throw new StreamError(
           410, "the bytes at the offset were trimmed; offset -1 reads the remaining ones");
     }
     return new Span(offsets, known.position(), range.length());
+  }
+
+  /**
+   * @param range the latest range of the channel, since the truncations of the offset
+   */
+  boolean hasBytesBefore(StreamOffset offset, ReadChannel.Range range) throws OnceFsException {
+    return channel()
+        .revisions()
+        .proves(offset.position(), offset.revision(), range.unchangedLength());
   }
 
   private OffsetSpace offsetsOf(ReadChannel.Range latest) throws OnceFsException {

@@ -16,7 +16,6 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileStatus;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -81,11 +80,7 @@ final class CopyCheck {
     Set<String> labels = new HashSet<>();
     for (Copied each : copied) {
       require(!each.label().equals("?"), each + " is not a whole record");
-      require(
-          labels.add(each.label())
-              || (Collections.frequency(copied, each) == 2
-                  && workload.excuses.excuseRepeated(workload.logOf(each.label()), each.offset())),
-          each + " was copied twice");
+      require(labels.add(each.label()), each + " was copied twice");
       run.checks().complete(Check.CONSUMED_RECORD);
     }
     return copied;

@@ -15,9 +15,6 @@ final class Losses {
   private static final Pattern RENAMED =
       Pattern.compile("(/\\S+) was read on another cluster, .* If (/\\S+) is its copy");
 
-  private static final Pattern SALVAGED =
-      Pattern.compile("was read up to offset (\\d+), .* If a salvage has put back records");
-
   /** A renamed copy that a consumer cannot recognize, because it has the id of its original. */
   record RenamedCopy(String path, String formerPath) {}
 
@@ -29,8 +26,7 @@ final class Losses {
 
   private final List<Range> trims = new ArrayList<>();
 
-  private final List<Range> unread = new ArrayList<>();
-  private final List<Range> repeated = new ArrayList<>();
+  private final List<Range> doubts = new ArrayList<>();
   private final Set<String> cut = new HashSet<>();
   private final Set<String> removed = new HashSet<>();
 
@@ -52,8 +48,7 @@ final class Losses {
     Losses copy = new Losses();
     copy.trims.addAll(trims);
 
-    copy.unread.addAll(unread);
-    copy.repeated.addAll(repeated);
+    copy.doubts.addAll(doubts);
     copy.cut.addAll(cut);
     copy.removed.addAll(removed);
     return copy;
@@ -61,17 +56,14 @@ final class Losses {
 
   void add(Skip skip) {
     String message = skip.problem();
-    if (message.contains("may have unread records before")) {
-      unread.add(new Range(fileIn(message), 0, skip.offset()));
-    }
-    Matcher salvaged = SALVAGED.matcher(message);
-    if (salvaged.find()) {
-      repeated.add(new Range(fileIn(message), skip.offset(), Long.parseLong(salvaged.group(1))));
-    }
+    Range range = new Range(fileIn(message), skip.offset(), skip.offset() + skip.length());
     if (message.contains("were trimmed")) {
-      trims.add(new Range(fileIn(message), skip.offset(), skip.offset() + skip.length()));
+      trims.add(range);
+    } else if (message.contains("was read up to offset")) {
+      cut.add(range.file());
+      doubts.add(range);
     } else {
-      (message.contains("was truncated") ? cut : removed).add(fileIn(message));
+      removed.add(range.file());
     }
   }
 
@@ -79,12 +71,8 @@ final class Losses {
     return trims.stream().anyMatch(each -> each.contains(file, offset));
   }
 
-  boolean mayBeUnread(String file, long offset) {
-    return unread.stream().anyMatch(each -> each.contains(file, offset));
-  }
-
-  boolean mayBeRepeated(String file, long offset) {
-    return repeated.stream().anyMatch(each -> each.contains(file, offset));
+  boolean wasInDoubt(String file, long offset) {
+    return doubts.stream().anyMatch(each -> each.contains(file, offset));
   }
 
   boolean wasCut(String file) {

@@ -29,20 +29,11 @@ final class RestoreExcuses {
     return false;
   }
 
-  /** Excuses the second copy of a salvaged record, which the operator was warned of. */
-  boolean excuseRepeated(String log, long offset) {
-    boolean applies =
-        workload.cluster.rollback.hasHappened()
-            && workload.wasTruncated(log)
-            && workload.source().losses().mayBeRepeated(log, offset);
-    return workload.checks().excuseIf(applies, Excuse.SALVAGED_AND_CUT);
-  }
-
-  /** Excuses a trimmed or cut record that the restore brought back, and the operator skipped. */
+  /** Excuses a record that the restore brought back, and the operator has skipped. */
   boolean excuseTrimmed(String log, long offset) {
     Losses losses = workload.source().losses();
-    if (workload.cluster.rollback.hasHappened() && losses.mayBeUnread(log, offset)) {
-      workload.checks().excuse(Excuse.CUT_ROLLED_BACK);
+    if (workload.cluster.rollback.hasHappened() && losses.wasInDoubt(log, offset)) {
+      workload.checks().excuse(Excuse.SKIPPED_IN_DOUBT);
       return true;
     }
     boolean explained =

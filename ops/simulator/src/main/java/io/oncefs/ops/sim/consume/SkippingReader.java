@@ -62,17 +62,15 @@ final class SkippingReader extends Actor {
         this::onFailure);
   }
 
-  /** A restore that takes back a truncation or a deletion rightly brings records again. */
+  /**
+   * A reader forgets an expunged file, so it reads one that a restore brings back as a new file.
+   */
   private void check(Delivery record) {
     String label = Records.Copied.parse(workload.records.copy(record).strip()).label();
-    boolean onlyGrew =
+    boolean wasDeleted =
         workload.logs.stream()
-            .anyMatch(
-                each ->
-                    each.name.equals(workload.logOf(label))
-                        && each.truncations == 0
-                        && !each.deleted);
-    if (!labels.add(label) && onlyGrew) {
+            .anyMatch(each -> each.name.equals(workload.logOf(label)) && each.deleted);
+    if (!labels.add(label) && !wasDeleted) {
       workload.anomaly("a reader has got " + label + " of " + record.path() + " twice");
     }
   }

@@ -149,15 +149,10 @@ public enum Excuse {
       10,
       "a restore took a trim back; the record must have been reported as trimmed"),
 
-  CUT_ROLLED_BACK(
+  SKIPPED_IN_DOUBT(
       Check.CONSUMED_RECORD,
       5,
-      "a restore took a truncation back; the record must have been reported as possibly unread"),
-  SALVAGED_AND_CUT(
-      Check.CONSUMED_RECORD,
-      5,
-      "a salvaged input was truncated below the position; the record must have been reported as"
-          + " possibly read"),
+      "a restore left the record in doubt; it must be in the range that was reported as skipped"),
   REFUSED_BY_SWITCHOVER(
       Check.DISRUPTED_CALL, 25, "the site was read-only; no record may be lost or doubled"),
   CURSOR_BEHIND_ON_OLD_SOURCE(

@@ -119,6 +119,7 @@ final class FakeMaster implements MasterService {
         leaseMillis,
         seals,
         new ChunkId(1),
+        false,
         false);
   }
 

@@ -176,7 +176,14 @@ class RefusedServerTest {
 
   private static HeartbeatAnswer heartbeat(boolean leader, long generation, long floor) {
     return new HeartbeatAnswer(
-        new Generation(generation), null, leader, 10_000, List.of(), new ChunkId(floor), false);
+        new Generation(generation),
+        null,
+        leader,
+        10_000,
+        List.of(),
+        new ChunkId(floor),
+        false,
+        false);
   }
 
   /** Starts and registers the server, and returns its generation. */

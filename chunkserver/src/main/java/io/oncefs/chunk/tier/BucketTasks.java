@@ -48,7 +48,7 @@ final class BucketTasks {
     } catch (ObjectRefused refused) {
       return new Images(images, last, describe(images.get(0).id(), refused));
     }
-    return new Images(images, last);
+    return new Images(images, last, "");
   }
 
   ChunkReply delete(DeleteImages request) throws IOException {

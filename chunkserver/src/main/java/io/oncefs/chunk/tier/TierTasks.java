@@ -167,7 +167,9 @@ public final class TierTasks {
         keyring.service().generate(probe.key());
       }
       String warning = probe.detailed() ? keyring.service().warning(probe.key()) : "";
-      return warning.isEmpty() ? new ChunkReply.Done() : new ChunkReply.Texts(List.of(warning));
+      return warning.isEmpty()
+          ? new ChunkReply.Done()
+          : new ChunkReply.Texts(List.of(warning), List.of());
     } catch (KeyService.KeyUnavailable missing) {
       return probe.detailed()
           ? new Refused(
@@ -257,7 +259,7 @@ public final class TierTasks {
           encoder.encode(upload.id(), upload.sealedAt(), upload.encoding());
       uploads.record(new TierUpload(task.tier(), upload.id().attempt()));
       buckets.put(task.tier(), ImageFormat.key(cluster, upload.id()), image);
-      result = new Images(List.of(new StoredImage(upload.id(), image.length())), "");
+      result = new Images(List.of(new StoredImage(upload.id(), image.length())), "", "");
     } else if (task instanceof VerifyImage verify) {
       result = verify(verify.image());
     } else if (task instanceof ChunkRequest.DescribeImage describe) {
@@ -271,7 +273,7 @@ public final class TierTasks {
     } else if (task instanceof ChunkRequest.RecordLocation moved) {
       uploads.record(moved.location());
     } else if (task instanceof ChunkRequest.InspectBucket) {
-      result = new ChunkReply.Texts(buckets.inspect(task.tier()));
+      result = new ChunkReply.Texts(buckets.inspect(task.tier()), List.of());
     } else {
       bucketTasks.probe(task.tier());
     }

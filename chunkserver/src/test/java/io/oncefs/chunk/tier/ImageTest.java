@@ -278,10 +278,26 @@ class ImageTest {
     upload(new SplittableRandom(3), 3, 1, 300);
     assertThrows(
         ImageDamaged.class,
-        () -> open(new ImageLocation(TIER, image.id(), positions.get(2), image.bytes())));
+        () ->
+            open(
+                new ImageLocation(
+                    TIER,
+                    image.id(),
+                    positions.get(2),
+                    image.bytes(),
+                    List.of(),
+                    ImageEncoding.PLAIN)));
     assertThrows(
         ImageDamaged.class,
-        () -> open(new ImageLocation(TIER, new ImageId(new ChunkId(8), 1), end, image.bytes())));
+        () ->
+            open(
+                new ImageLocation(
+                    TIER,
+                    new ImageId(new ChunkId(8), 1),
+                    end,
+                    image.bytes(),
+                    List.of(),
+                    ImageEncoding.PLAIN)));
   }
 
   @Test

@@ -37,26 +37,12 @@ public record ChunkInfo(
       ChunkDescription description,
       @Nullable Position sealedAt,
       @Nullable Extent extent,
-      String tier,
-      List<DataFragment> dataFragments) {
-    this(description, sealedAt, extent, tier, dataFragments, null);
-  }
-
-  public ChunkInfo(
-      ChunkDescription description,
-      @Nullable Position sealedAt,
-      @Nullable Extent extent,
       String tier) {
-    this(description, sealedAt, extent, tier, List.of());
-  }
-
-  public ChunkInfo(
-      ChunkDescription description, @Nullable Position sealedAt, @Nullable Extent extent) {
-    this(description, sealedAt, extent, "");
+    this(description, sealedAt, extent, tier, List.of(), null);
   }
 
   public ChunkInfo(ChunkDescription description, @Nullable Position sealedAt) {
-    this(description, sealedAt, null);
+    this(description, sealedAt, null, "");
   }
 
   /**

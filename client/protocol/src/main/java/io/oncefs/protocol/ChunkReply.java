@@ -236,10 +236,6 @@ public sealed interface ChunkReply {
     public Images {
       images = List.copyOf(images);
     }
-
-    public Images(List<StoredImage> images, String next) {
-      this(images, next, "");
-    }
   }
 
   /**
@@ -252,10 +248,6 @@ public sealed interface ChunkReply {
     public Texts {
       texts = List.copyOf(texts);
       uploads = List.copyOf(uploads);
-    }
-
-    public Texts(List<String> texts) {
-      this(texts, List.of());
     }
   }
 

@@ -253,10 +253,6 @@ public sealed interface ChunkRequest {
       pushed = List.copyOf(pushed);
     }
 
-    public PrepareParts(ChunkId chunk, long decidedLsn, Slice bytes, int crc32c) {
-      this(chunk, decidedLsn, bytes, crc32c, List.of(), 0);
-    }
-
     /** Puts a user's pushed part before an offset of the request's own bytes. */
     public record Insertion(int offset, String user, PushedPart part) {}
 

@@ -26,17 +26,6 @@ public record ImageLocation(
     fragments = List.copyOf(fragments);
   }
 
-  /** Creates the location of a plain image. */
-  public ImageLocation(
-      Tier tier, ImageId id, Position sealedAt, long bytes, List<FragmentLocation> fragments) {
-    this(tier, id, sealedAt, bytes, fragments, ImageEncoding.PLAIN);
-  }
-
-  /** Creates the location of a plain image in a bucket. */
-  public ImageLocation(Tier tier, ImageId id, Position sealedAt, long bytes) {
-    this(tier, id, sealedAt, bytes, List.of());
-  }
-
   public ImageLocation withFragments(List<FragmentLocation> stripe) {
     return new ImageLocation(tier, id, sealedAt, bytes, stripe, encoding);
   }

@@ -78,12 +78,8 @@ public sealed interface MasterReply {
           "each listed chunk needs a time");
     }
 
-    public Chunks(List<ChunkInfo> chunks, boolean complete, @Nullable FileLayout layout) {
-      this(chunks, complete, layout, null);
-    }
-
     public Chunks(List<ChunkInfo> chunks, boolean complete) {
-      this(chunks, complete, null);
+      this(chunks, complete, null, null);
     }
 
     /**
@@ -251,18 +247,6 @@ public sealed interface MasterReply {
     public HeartbeatAnswer {
       seals = List.copyOf(seals);
     }
-
-    /** Creates the answer of a cluster without tiers. */
-    public HeartbeatAnswer(
-        Generation registered,
-        @Nullable Id128 startId,
-        boolean leader,
-        long leaseMillis,
-        List<SealOrder> seals,
-        ChunkId floor,
-        boolean ordersWait) {
-      this(registered, startId, leader, leaseMillis, seals, floor, ordersWait, false);
-    }
   }
 
   /** Orders a server to seal its replica at this position. */
@@ -346,10 +330,6 @@ public sealed interface MasterReply {
     public Caller {
       groups = List.copyOf(groups);
     }
-
-    public Caller(String principal, String role, List<String> groups, String method) {
-      this(principal, role, groups, method, 0);
-    }
   }
 
   /** Wraps any reply to an authenticated caller. The transport passes on only the inner reply. */
@@ -371,11 +351,6 @@ public sealed interface MasterReply {
       implements MasterReply {
     public FeedPage {
       events = List.copyOf(events);
-    }
-
-    public FeedPage(
-        List<FeedEvent> events, FeedPosition next, boolean more, @Nullable FeedListing listing) {
-      this(events, next, more, listing, 0);
     }
   }
 

@@ -48,8 +48,9 @@ final class SampleFeedMessages {
                 new FeedEvent(FeedEvent.Kind.MOVE_IN, 6, "/logs/d", "", directory, true)),
             POSITION,
             true,
-            LISTING),
-        new MasterReply.FeedPage(List.of(), POSITION, false, null),
+            LISTING,
+            0),
+        new MasterReply.FeedPage(List.of(), POSITION, false, null, 0),
         new MasterReply.FeedPage(List.of(), POSITION, false, null, 3),
         new MasterReply.Locks(
             List.of(new MasterReply.LockEntry("/logs", new TreeLock(9, 8, true))), 4),

@@ -46,7 +46,7 @@ final class SampleFileMessages {
   private static final List<Attribute> ATTRIBUTES =
       List.of(new Attribute("empty", Slice.EMPTY), new Attribute("\u00e9", SampleValues.WINDOW));
   private static final Revisions REVISIONS =
-      new Revisions(List.of(new Revisions.Entry(1, 0), new Revisions.Entry(1L << 50, 5)), true);
+      new Revisions(List.of(new Revisions.Entry(1, 0), new Revisions.Entry(1L << 50, 5)), true, 0);
   static final FileStatus TRIMMED =
       new FileStatus(
           "/f",
@@ -127,25 +127,34 @@ final class SampleFileMessages {
   static List<MasterReply> replies() {
     ChunkInfo part =
         new ChunkInfo(
-            SampleValues.FIRST_CHUNK, SampleValues.POSITION, new ChunkInfo.Extent(10, 20, 30));
+            SampleValues.FIRST_CHUNK, SampleValues.POSITION, new ChunkInfo.Extent(10, 20, 30), "");
     return List.of(
         new MasterReply.Chunks(
             List.of(part),
             true,
             new FileLayout(
-                1, 40, true, Truncations.NONE.then(5).then(7), SampleValues.SEALED, REVISIONS)),
+                1, 40, true, Truncations.NONE.then(5).then(7), SampleValues.SEALED, REVISIONS),
+            null),
         new MasterReply.Chunks(
-            List.of(), true, new FileLayout(0, 0, false, Truncations.NONE, null)),
+            List.of(), true, new FileLayout(0, 0, false, Truncations.NONE, null), null),
         new MasterReply.Page(List.of(SampleValues.STATUS, TRIMMED), true),
         new MasterReply.Properties(
             TRIMMED,
             new FileProperties(
-                ATTRIBUTES, new Retention(1, 2), "/", new Quota(3, 4), new Usage(5, 6))),
+                ATTRIBUTES,
+                new Retention(1, 2),
+                "/",
+                new Quota(3, 4),
+                new Usage(5, 6),
+                null,
+                null,
+                "")),
         new MasterReply.Properties(
-            TRIMMED, new FileProperties(List.of(), null, "", null, null), true),
+            TRIMMED, new FileProperties(List.of(), null, "", null, null, null, null, ""), true),
         new MasterReply.Properties(
             TRIMMED,
-            new FileProperties(List.of(), null, "", null, null, FileProperties.Saved.NONE)),
+            new FileProperties(
+                List.of(), null, "", null, null, FileProperties.Saved.NONE, null, "")),
         new MasterReply.Properties(
             TRIMMED,
             new FileProperties(
@@ -159,7 +168,9 @@ final class SampleFileMessages {
                     new Retention(1, 2),
                     "ann",
                     new Quota(3, 4),
-                    new FileProperties.Policy("cold", 5)))),
+                    new FileProperties.Policy("cold", 5)),
+                null,
+                "")),
         new MasterReply.Quotas(
             List.of(
                 new MasterReply.QuotaEntry("/d", new Quota(1, 2), new FileProperties.Usage(3, 4))),

@@ -100,7 +100,9 @@ public final class SampleMessages {
     all.add(prepare(new Batch(records(), WINDOW)));
     all.add(new ChunkRequest.CommitNotice(CHUNK, MAX_LONG));
     all.addAll(SampleTransactionMessages.chunkRequests());
-    all.add(new ChunkRequest.PrepareParts(CHUNK, MAX_LONG, Slice.of(new byte[] {1, 2}), -5));
+    all.add(
+        new ChunkRequest.PrepareParts(
+            CHUNK, MAX_LONG, Slice.of(new byte[] {1, 2}), -5, List.of(), 0));
     all.add(new ChunkRequest.CommitParts(CHUNK, MAX_LONG));
     all.add(new ChunkRequest.StoreSealed(FIRST_CHUNK, WINDOW, -5));
     all.addAll(SampleTierMessages.tasks());
@@ -316,7 +318,9 @@ public final class SampleMessages {
     all.add(new MasterReply.SealDecided(CHUNK, POSITION, null));
     all.add(new MasterReply.SealDecided(CHUNK, Position.ZERO, OPEN));
     all.add(new MasterReply.Registered(GENERATION));
-    all.add(new MasterReply.HeartbeatAnswer(GENERATION, null, false, 0, List.of(), CHUNK, false));
+    all.add(
+        new MasterReply.HeartbeatAnswer(
+            GENERATION, null, false, 0, List.of(), CHUNK, false, false));
     all.add(
         new MasterReply.HeartbeatAnswer(
             GENERATION,
@@ -325,7 +329,8 @@ public final class SampleMessages {
             MAX_LONG,
             List.of(new MasterReply.SealOrder(LAST_CHUNK, FAR)),
             LAST_CHUNK,
-            true));
+            true,
+            false));
     all.add(new MasterReply.Orders(List.of(), List.of(), null));
     all.add(
         new MasterReply.Orders(

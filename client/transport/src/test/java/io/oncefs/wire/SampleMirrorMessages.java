@@ -93,7 +93,8 @@ final class SampleMirrorMessages {
             new MirrorStep.PlaceDirectory(
                 "",
                 "",
-                new EntryState(FileOptions.DEFAULT, STATE.permission(), List.of(), null, null),
+                new EntryState(
+                    FileOptions.DEFAULT, STATE.permission(), List.of(), null, null, null),
                 false),
             new MirrorStep.ClearStaging(),
             new MirrorStep.Begin(NAMES, PROGRESS),
@@ -150,10 +151,11 @@ final class SampleMirrorMessages {
     FileStatus copy = new FileStatus("", new FileId(22), false, 23, true, 1, 24, 25, OPTIONS);
     return List.of(
         new MasterReply.FeedPage(
-            List.of(opened, opened.with(new FeedEvent.Detail(0, null, null))),
+            List.of(opened, opened.with(new FeedEvent.Detail(0, null, null, List.of()))),
             POSITION,
             false,
-            null),
+            null,
+            0),
         new MasterReply.Mirrors(
             List.of(
                 new MirrorStatus(
@@ -165,7 +167,9 @@ final class SampleMirrorMessages {
                     27,
                     28,
                     31,
-                    "problem"),
+                    "problem",
+                    MirrorStatus.UNKNOWN,
+                    MirrorStatus.Details.NONE),
                 new MirrorStatus(
                     "/b",
                     "/a",

@@ -40,7 +40,8 @@ final class SampleTierMessages {
       new Tier("archive", "https://[::1]:9000", "eu-west-1", "bucket", "a/b/", 1 << 20);
   private static final ImageId IMAGE = new ImageId(new ChunkId(Long.MAX_VALUE), 7);
   private static final Position END = new Position(9, 1_000, new Digest(-1));
-  private static final ImageLocation LOCATION = new ImageLocation(TIER, IMAGE, END, 2_000);
+  private static final ImageLocation LOCATION =
+      new ImageLocation(TIER, IMAGE, END, 2_000, List.of(), ImageEncoding.PLAIN);
   private static final FileProperties.Policy POLICY =
       new FileProperties.Policy("archive", 86_400_000);
 
@@ -52,7 +53,8 @@ final class SampleTierMessages {
           IMAGE,
           END,
           2_000,
-          Collections.nCopies(5, new FragmentLocation(END, List.of(HOLDER))));
+          Collections.nCopies(5, new FragmentLocation(END, List.of(HOLDER))),
+          ImageEncoding.PLAIN);
   private static final KeyVersion KEY = new KeyVersion("logs", 3);
   private static final ImageEncoding ENCODING = ImageEncoding.of(true, KEY);
   private static final Fragment FRAGMENT = STRIPE.withEncoding(ENCODING).fragment(4);
@@ -84,7 +86,7 @@ final class SampleTierMessages {
     return List.of(
         new ChunkReply.Images(
             List.of(new ChunkReply.StoredImage(IMAGE, 2_000)), IMAGE.name(), "locked"),
-        new ChunkReply.Texts(List.of("archive", "")),
+        new ChunkReply.Texts(List.of("archive", ""), List.of()),
         new ChunkReply.Texts(List.of("archive"), List.of(new TierUpload(TIER, 7))),
         new ChunkReply.Stripe(STRIPE),
         new ChunkReply.Encoding(ENCODING),
@@ -154,7 +156,12 @@ final class SampleTierMessages {
         new MasterReply.Chunk(new ChunkInfo(cold, END, null, "archive")),
         new MasterReply.Chunk(
             new ChunkInfo(
-                cold, END, null, "3+2", List.of(new ChunkInfo.DataFragment(700, 700, HOLDER)))),
+                cold,
+                END,
+                null,
+                "3+2",
+                List.of(new ChunkInfo.DataFragment(700, 700, HOLDER)),
+                null)),
         new MasterReply.HeartbeatAnswer(
             new Generation(1), null, true, 1, List.of(), IMAGE.chunk(), false, true));
   }

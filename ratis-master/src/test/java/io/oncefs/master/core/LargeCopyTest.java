@@ -44,7 +44,7 @@ class LargeCopyTest {
     return new MirrorStep.PlaceFile(
         SOURCE,
         "/f",
-        new EntryState(options, Permission.ofNew("", "", false), List.of(), null, null),
+        new EntryState(options, Permission.ofNew("", "", false), List.of(), null, null, null),
         false);
   }
 

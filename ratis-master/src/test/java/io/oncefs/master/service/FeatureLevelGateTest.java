@@ -160,7 +160,7 @@ class FeatureLevelGateTest {
 
     assertNull(saved("/before/file"));
     assertEquals(Saved.NONE, saved("/after"));
-    assertEquals(new Saved(false, retention, "", null), saved("/after/file"));
+    assertEquals(new Saved(false, retention, "", null, null), saved("/after/file"));
   }
 
   private void snapshot(String path) {

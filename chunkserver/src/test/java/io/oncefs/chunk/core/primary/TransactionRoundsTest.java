@@ -35,7 +35,7 @@ class TransactionRoundsTest {
   private final CoreFixture fixture = CoreFixture.leading();
 
   private Call prepare(long decidedLsn) {
-    return fixture.ask(new PrepareParts(CHUNK, decidedLsn, PARTS, PARTS.crc32c()));
+    return fixture.ask(new PrepareParts(CHUNK, decidedLsn, PARTS, PARTS.crc32c(), List.of(), 0));
   }
 
   private long vote(long decidedLsn) {
@@ -100,7 +100,8 @@ class TransactionRoundsTest {
 
   @Test
   void refusesDamagedPartsAndTheReservedWriterId() {
-    assertEquals(Code.DAMAGED, fixture.ask(new PrepareParts(CHUNK, 0, PARTS, 1)).refused());
+    assertEquals(
+        Code.DAMAGED, fixture.ask(new PrepareParts(CHUNK, 0, PARTS, 1, List.of(), 0)).refused());
     assertEquals(
         Code.INVALID, fixture.ask(append(TransactionBatch.WRITER, 0, record(1, "a"))).refused());
   }

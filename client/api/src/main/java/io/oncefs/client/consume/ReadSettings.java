@@ -20,27 +20,6 @@ public record ReadSettings(
     boolean skipMalformed,
     FileFilter filter) {
 
-  /** Creates the settings of a reader that begins at the first or after the last record. */
-  public ReadSettings(
-      Framing framing,
-      int recordBytesMax,
-      int pollBytesMax,
-      int pollRecordsMax,
-      boolean fromEnd,
-      boolean skipLost,
-      boolean skipMalformed,
-      FileFilter filter) {
-    this(
-        framing,
-        recordBytesMax,
-        pollBytesMax,
-        pollRecordsMax,
-        fromEnd ? Start.Edge.END : Start.Edge.BEGINNING,
-        skipLost,
-        skipMalformed,
-        filter);
-  }
-
   /** Returns the settings for looking at the files without reading their records. */
   static ReadSettings forLookups(Framing framing, FileFilter filter) {
     return new ReadSettings(framing, 1, 1, 1, Start.Edge.BEGINNING, true, false, filter);

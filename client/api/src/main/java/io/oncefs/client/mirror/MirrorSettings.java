@@ -29,18 +29,14 @@ public record MirrorSettings(
 
   /** Creates the settings of production. */
   public MirrorSettings(String source, String target, long bytesPerSecond, boolean failback) {
-    this(source, target, bytesPerSecond, failback, 200, TimeUnit.MINUTES.toNanos(10));
-  }
-
-  /** Creates settings with the usual patience. */
-  public MirrorSettings(
-      String source,
-      String target,
-      long bytesPerSecond,
-      boolean failback,
-      int pageSize,
-      long idleSealNanos) {
-    this(source, target, bytesPerSecond, failback, pageSize, idleSealNanos, PATIENCE_NANOS);
+    this(
+        source,
+        target,
+        bytesPerSecond,
+        failback,
+        200,
+        TimeUnit.MINUTES.toNanos(10),
+        PATIENCE_NANOS);
   }
 
   /** Returns these settings for the opposite direction. */

@@ -34,7 +34,7 @@ class CursorCheckTest {
                 "/in/.consumers/c", new FileId(5), false, 0, true, 1, 0, 0, FileOptions.DEFAULT),
             null,
             new Measurement(
-                0, 100 * sequence, new Revisions(List.of(), true), false, RecordEnds.NONE),
+                0, 100 * sequence, new Revisions(List.of(), true, 0), false, RecordEnds.NONE),
             cursor,
             CursorNotes.Binding.NONE,
             new LastCommit(transaction, lastSequence, 100 * lastSequence)));

@@ -44,7 +44,8 @@ class InputSetTest {
 
   private static InputSet inputs(Framing framing, boolean assigned, List<Position> positions) {
     ReadSettings settings =
-        new ReadSettings(framing, RECORD_BYTES_MAX, 1, 1, false, false, true, FileFilter.ALL);
+        new ReadSettings(
+            framing, RECORD_BYTES_MAX, 1, 1, Start.Edge.BEGINNING, false, true, FileFilter.ALL);
     return new InputSet(
         new InputRules(new InputPath("/in", FileFilter.ALL), settings, 1, assigned, ""),
         positions,

@@ -32,26 +32,26 @@ class CommitGroupTest {
                 "",
                 subject,
                 false,
-                new FeedEvent.Detail(0, name, null)),
+                new FeedEvent.Detail(0, name, null, List.of())),
             null));
   }
 
   @Test
   void consecutiveCommitsBecomeOneRangeWithTheLastSequence() {
-    commit(1, new NamedCommit("job", 1), 7, 100, 10);
-    commit(2, new NamedCommit("job", 2), 7, 110, 5);
+    commit(1, new NamedCommit("job", 1, List.of(), ""), 7, 100, 10);
+    commit(2, new NamedCommit("job", 2, List.of(), ""), 7, 110, 5);
     CommitGroup group = new CommitGroup(feed);
     assertEquals(2, group.events());
     assertEquals(
         Map.of(new FileId(7), new CommitGroup.Range(new Prefix(100, 0), new Prefix(115, 0))),
         group.ranges);
-    assertEquals(List.of(new NamedCommit("job", 2)), group.names());
+    assertEquals(List.of(new NamedCommit("job", 2, List.of(), "")), group.names());
   }
 
   @Test
   void anAbortedSequenceBeginsAnotherGroup() {
-    commit(1, new NamedCommit("job", 1), 7, 0, 10);
-    commit(2, new NamedCommit("job", 3, List.of(2L)), 7, 10, 5);
+    commit(1, new NamedCommit("job", 1, List.of(), ""), 7, 0, 10);
+    commit(2, new NamedCommit("job", 3, List.of(2L), ""), 7, 10, 5);
     assertEquals(1, new CommitGroup(feed).events());
   }
 

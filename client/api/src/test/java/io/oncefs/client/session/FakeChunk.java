@@ -85,7 +85,7 @@ public final class FakeChunk {
             description.capacity(),
             validReplicas,
             description.predecessor());
-    return new ChunkInfo(placed, sealForgotten ? null : sealedAt, null, tier, dataFragments);
+    return new ChunkInfo(placed, sealForgotten ? null : sealedAt, null, tier, dataFragments, null);
   }
 
   /** Whether its replicas know that it is sealed, and where. */

@@ -218,7 +218,8 @@ public final class FakeCluster {
         found,
         true,
         new FileLayout(
-            firstOffset, last.end(), false, FileLayout.Truncations.NONE, last, revisions));
+            firstOffset, last.end(), false, FileLayout.Truncations.NONE, last, revisions),
+        null);
   }
 
   private MasterReply openTail(MasterRequest.OpenTail open) {

@@ -51,11 +51,6 @@ public record FeedEvent(
       mirrored = List.copyOf(mirrored);
     }
 
-    /** Creates details without mirrored names. */
-    public Detail(long truncations, @Nullable NamedCommit commit, @Nullable EntryState state) {
-      this(truncations, commit, state, List.of());
-    }
-
     /** Returns its approximate encoded size. Stored totals of feeds depend on this formula. */
     public long bytes() {
       return (commit == null ? 0 : commit.bytes())

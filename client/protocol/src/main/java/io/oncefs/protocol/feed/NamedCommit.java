@@ -18,16 +18,6 @@ public record NamedCommit(String name, long sequence, List<Long> aborted, String
     aborted = List.copyOf(aborted);
   }
 
-  /** Creates a commit of a name without an owner. */
-  public NamedCommit(String name, long sequence, List<Long> aborted) {
-    this(name, sequence, aborted, "");
-  }
-
-  /** Creates a commit that follows no aborted sequence. */
-  public NamedCommit(String name, long sequence) {
-    this(name, sequence, List.of());
-  }
-
   /** Returns one commit that stands for this one and a later one of the same name. */
   public NamedCommit then(NamedCommit later) {
     List<Long> both =

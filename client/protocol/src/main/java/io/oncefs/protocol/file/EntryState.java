@@ -68,16 +68,6 @@ public record EntryState(
     attributes = List.copyOf(attributes);
   }
 
-  /** Creates a state without extras. */
-  public EntryState(
-      FileOptions options,
-      Permission permission,
-      List<Attribute> attributes,
-      @Nullable Retention retention,
-      @Nullable User retentionUser) {
-    this(options, permission, attributes, retention, retentionUser, null);
-  }
-
   public EntryState with(@Nullable Extras newExtras) {
     return new EntryState(options, permission, attributes, retention, retentionUser, newExtras);
   }

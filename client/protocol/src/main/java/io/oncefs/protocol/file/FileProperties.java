@@ -35,27 +35,6 @@ public record FileProperties(
     attributes = List.copyOf(attributes);
   }
 
-  /** Creates the properties of something that is not in a snapshot. */
-  public FileProperties(
-      List<Attribute> attributes,
-      @Nullable Retention retention,
-      String retentionPath,
-      @Nullable Quota quota,
-      @Nullable Usage usage) {
-    this(attributes, retention, retentionPath, quota, usage, null);
-  }
-
-  /** Creates the properties of a path without a storage policy. */
-  public FileProperties(
-      List<Attribute> attributes,
-      @Nullable Retention retention,
-      String retentionPath,
-      @Nullable Quota quota,
-      @Nullable Usage usage,
-      @Nullable Saved saved) {
-    this(attributes, retention, retentionPath, quota, usage, saved, null, "");
-  }
-
   /**
    * Says where sealed chunks are stored.
    *
@@ -88,16 +67,7 @@ public record FileProperties(
       String retentionUser,
       @Nullable Quota quota,
       @Nullable Policy policy) {
-    public static final Saved NONE = new Saved(false, null, "", null);
-
-    /** Describes an original without a storage policy. */
-    public Saved(
-        boolean finished,
-        @Nullable Retention retention,
-        String retentionUser,
-        @Nullable Quota quota) {
-      this(finished, retention, retentionUser, quota, null);
-    }
+    public static final Saved NONE = new Saved(false, null, "", null, null);
   }
 
   /** A named value on a file or directory. */

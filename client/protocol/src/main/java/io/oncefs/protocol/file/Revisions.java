@@ -21,7 +21,7 @@ import java.util.List;
  *     the place of its own id in identifying bytes; otherwise 0
  */
 public record Revisions(List<Entry> entries, boolean pending, long origin) {
-  public static final Revisions NONE = new Revisions(List.of(), false);
+  public static final Revisions NONE = new Revisions(List.of(), false, 0);
 
   /** Beyond this many entries, the two oldest are merged, which can only make a reader fail. */
   public static final int ENTRIES_MAX = 16;
@@ -33,11 +33,6 @@ public record Revisions(List<Entry> entries, boolean pending, long origin) {
 
   public Revisions {
     entries = List.copyOf(entries);
-  }
-
-  /** Creates the revisions of a file that is no copy. */
-  public Revisions(List<Entry> entries, boolean pending) {
-    this(entries, pending, 0);
   }
 
   /** Returns the id that identifies the bytes of the file with these revisions. */

@@ -59,24 +59,12 @@ public record MirrorStatus(
       List<String> incomplete,
       String warning) {
     public static final Details NONE =
-        new Details(0, null, SwitchStage.NONE, 0, "", false, List.of());
+        new Details(0, null, SwitchStage.NONE, 0, "", false, List.of(), "");
 
     public static final int INCOMPLETE_MAX = 100;
 
     public Details {
       incomplete = List.copyOf(incomplete);
-    }
-
-    /** Creates details without a warning. */
-    public Details(
-        long id,
-        @Nullable SourceCluster cluster,
-        SwitchStage stage,
-        long sourceMirror,
-        String diverged,
-        boolean late,
-        List<String> incomplete) {
-      this(id, cluster, stage, sourceMirror, diverged, late, incomplete, "");
     }
 
     public Details withWarning(String text) {
@@ -86,32 +74,6 @@ public record MirrorStatus(
     public Details withIncomplete(List<String> paths) {
       return new Details(id, cluster, stage, sourceMirror, diverged, late, paths, warning);
     }
-  }
-
-  /** Creates a status without details. */
-  public MirrorStatus(
-      String path,
-      String source,
-      Phase phase,
-      MirrorStep.Progress progress,
-      long heartbeatMillis,
-      long currentMillis,
-      long skippedBytes,
-      long skippedEntries,
-      String problem,
-      long silentMillis) {
-    this(
-        path,
-        source,
-        phase,
-        progress,
-        heartbeatMillis,
-        currentMillis,
-        skippedBytes,
-        skippedEntries,
-        problem,
-        silentMillis,
-        Details.NONE);
   }
 
   /** Returns this status with other details. */
@@ -128,30 +90,6 @@ public record MirrorStatus(
         problem,
         silentMillis,
         newDetails);
-  }
-
-  /** Creates a status as it is stored, without regard to the present time. */
-  public MirrorStatus(
-      String path,
-      String source,
-      Phase phase,
-      MirrorStep.Progress progress,
-      long heartbeatMillis,
-      long currentMillis,
-      long skippedBytes,
-      long skippedEntries,
-      String problem) {
-    this(
-        path,
-        source,
-        phase,
-        progress,
-        heartbeatMillis,
-        currentMillis,
-        skippedBytes,
-        skippedEntries,
-        problem,
-        UNKNOWN);
   }
 
   /** Returns this status with the time since the last heartbeat. */

@@ -48,9 +48,7 @@ class PositionRuleOwnershipTest {
   @Test
   void onlyOneClassJudgesAPosition() throws IOException {
     // These compare two files, and a cursor's last commit with the cursor's latest revision.
-    assertEquals(
-        Set.of("CursorCheck", "TreeComparison"),
-        sourcesWith(REVISION, "PositionRule"));
+    assertEquals(Set.of("CursorCheck", "TreeComparison"), sourcesWith(REVISION, "PositionRule"));
   }
 
   @Test

@@ -309,7 +309,8 @@ class DelayedRequestsTest {
 
   private InputContext context() {
     ReadSettings settings =
-        new ReadSettings(Framing.LINES, 100, 100, 1, false, false, false, FileFilter.ALL);
+        new ReadSettings(
+            Framing.LINES, 100, 100, 1, Start.Edge.BEGINNING, false, false, FileFilter.ALL);
     SimHost host = new SimHost(cluster.scheduler, (what, cause) -> fail(what, cause));
     return await(
         InputContext.open(client.session(), host.clock(), settings, skip -> fail(skip.toString())));

@@ -60,7 +60,8 @@ record EveryRequest(
           new ImageId(chunk.chunk(), 1),
           Position.ZERO,
           100,
-          Collections.nCopies(5, lost));
+          Collections.nCopies(5, lost),
+          ImageEncoding.PLAIN);
     } else if (plain == String.class) {
       return text(name);
     } else if (plain == long.class || plain == Long.class) {

@@ -138,7 +138,8 @@ public final class ChunkIndex {
         : new ChunkInfo(
             whole.description(),
             whole.sealedAt(),
-            new ChunkInfo.Extent(extent.start(), span.offset(), span.length()));
+            new ChunkInfo.Extent(extent.start(), span.offset(), span.length()),
+            "");
   }
 
   /** Returns the length of a file's pinned chunk, or 0 if it has none. */

@@ -137,7 +137,7 @@ public final class EventRecorder {
             places(file, true),
             Map.of(),
             null,
-            () -> new FeedEvent.Detail(file.edits().truncations().count(), name, null));
+            () -> new FeedEvent.Detail(file.edits().truncations().count(), name, null, List.of()));
       }
     }
   }
@@ -196,7 +196,10 @@ public final class EventRecorder {
 
   private FeedEvent.Detail detail(FileRow row, boolean withState) {
     return new FeedEvent.Detail(
-        row.edits().truncations().count(), null, withState ? stateOf(tables::table, row) : null);
+        row.edits().truncations().count(),
+        null,
+        withState ? stateOf(tables::table, row) : null,
+        List.of());
   }
 
   /** Returns the properties of a row that a mirror copies. */

@@ -254,7 +254,8 @@ public final class FeedQuery {
         EventRecorder.subject(row, row.modifiedMillis()),
         unlisted,
         request.detailed()
-            ? new FeedEvent.Detail(row.edits().truncations().count(), null, stateOf(row, at))
+            ? new FeedEvent.Detail(
+                row.edits().truncations().count(), null, stateOf(row, at), List.of())
             : null);
   }
 

@@ -64,7 +64,8 @@ public final class MirrorChecks {
           ? problemWith(rules.bucket())
           : "the rules of a bucket have an invalid kind or path";
     } else if (step instanceof MirrorStep.ForgetNames forget) {
-      return problemWith(forget.names().stream().map(each -> new NamedCommit(each, 1)).toList());
+      return problemWith(
+          forget.names().stream().map(each -> new NamedCommit(each, 1, List.of(), "")).toList());
     }
     return step instanceof MirrorStep.Trim trim && trim.offset() > OFFSET_MAX
         ? "no file has the offset " + trim.offset()

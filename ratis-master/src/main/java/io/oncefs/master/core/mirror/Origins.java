@@ -67,7 +67,7 @@ final class Origins {
     Revisions revisions = of(copy);
     if (revisions.origin() != 0) {
       namespace.set(
-          NamespaceTables.REVISIONS, copy.id(), new Revisions(revisions.entries(), false));
+          NamespaceTables.REVISIONS, copy.id(), new Revisions(revisions.entries(), false, 0));
     }
   }
 

@@ -306,6 +306,7 @@ public final class MirrorIndex {
             row.pairing().sourceMirror(),
             diverged == null ? "" : Objects.requireNonNullElse(tree.pathOf(diverged), ""),
             !late(row.id(), 1).isEmpty(),
-            List.of()));
+            List.of(),
+            ""));
   }
 }

@@ -545,7 +545,7 @@ public final class Transactions {
     }
     return counters.supports(FeatureLevel.V9)
         ? index.commitAfter(index.lastReported(commit.name()), commit)
-        : new NamedCommit(commit.name(), commit.sequence());
+        : new NamedCommit(commit.name(), commit.sequence(), List.of(), "");
   }
 
   /**

@@ -34,7 +34,12 @@ class MirrorsTest {
   private static final FeedPosition START = new FeedPosition(1, 0, 0);
   private static final EntryState STATE =
       new EntryState(
-          Fixture.THREE, new Permission("ann", "staff", 0b110_000_000), List.of(), null, null);
+          Fixture.THREE,
+          new Permission("ann", "staff", 0b110_000_000),
+          List.of(),
+          null,
+          null,
+          null);
 
   private final Fixture state = new Fixture();
 

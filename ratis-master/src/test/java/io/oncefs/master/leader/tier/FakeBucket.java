@@ -48,7 +48,7 @@ final class FakeBucket {
               .limit(list.max())
               .toList();
       return page.isEmpty()
-          ? new Images(List.of(), "")
+          ? new Images(List.of(), "", "")
           : images(page, page.get(page.size() - 1).name(), refused.contains(page.get(0)));
     } else if (task instanceof ChunkRequest.VerifyImage verify) {
       ImageId id = verify.image().id();
@@ -64,7 +64,7 @@ final class FakeBucket {
           ? new Refused(Refused.Code.CORRUPT, 0, "it is not an image")
           : new ChunkReply.Encoding(encoding);
     } else if (task instanceof ChunkRequest.InspectBucket) {
-      return new ChunkReply.Texts(List.of());
+      return new ChunkReply.Texts(List.of(), List.of());
     }
     return change(task);
   }

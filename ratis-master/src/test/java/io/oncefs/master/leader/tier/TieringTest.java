@@ -491,7 +491,7 @@ class TieringTest {
   @Test
   void aWarningAboutAKeyIsShownAndStopsNothing() {
     encrypt("/", FIRST);
-    cluster.servers.keyProbes = probe -> new ChunkReply.Texts(List.of("it expires"));
+    cluster.servers.keyProbes = probe -> new ChunkReply.Texts(List.of("it expires"), List.of());
     assertTrue(isCold(write("/f")));
     assertTrue(tiers().keys().get(0).warning().startsWith("it expires (on chunkserver"));
     cluster.servers.keyProbes =

@@ -237,11 +237,13 @@ class TreeCheckTest {
             new ChunkInfo(
                 chunks.get(2L).description(),
                 chunks.get(2L).sealedAt(),
-                new ChunkInfo.Extent(0, 60, 40)),
+                new ChunkInfo.Extent(0, 60, 40),
+                ""),
             new ChunkInfo(
                 chunks.get(1L).description(),
                 chunks.get(1L).sealedAt(),
-                new ChunkInfo.Extent(40, 0, 10))));
+                new ChunkInfo.Extent(40, 0, 10),
+                "")));
     missing.add("cs2 chunk-1");
 
     check.run("/");

@@ -27,7 +27,9 @@ class MirrorProblemsTest {
                     NOW - lagMillis,
                     0,
                     0,
-                    problem)
+                    problem,
+                    MirrorStatus.UNKNOWN,
+                    MirrorStatus.Details.NONE)
                 .silentFor(silentMillis)));
   }
 
@@ -61,7 +63,18 @@ class MirrorProblemsTest {
   void reportsAMissingKeyOfAMirrorThatFollows() {
     MirrorStep.Progress progress = new MirrorStep.Progress(new FeedPosition(1, 2, 3), false);
     MirrorStatus mirror =
-        new MirrorStatus("/copy", "/logs", Phase.FOLLOWING, progress, NOW, NOW, 0, 0, "")
+        new MirrorStatus(
+                "/copy",
+                "/logs",
+                Phase.FOLLOWING,
+                progress,
+                NOW,
+                NOW,
+                0,
+                0,
+                "",
+                MirrorStatus.UNKNOWN,
+                MirrorStatus.Details.NONE)
             .with(MirrorStatus.Details.NONE.withWarning("no key"));
     assertEquals(
         List.of("MIRROR_UNENCRYPTED"),

@@ -6,6 +6,7 @@ import io.oncefs.client.consume.Delivery;
 import io.oncefs.client.consume.FileFilter;
 import io.oncefs.client.consume.Framing;
 import io.oncefs.client.consume.ReadSettings;
+import io.oncefs.client.consume.Start;
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
@@ -130,7 +131,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
             records.size(),
             1 + random.nextInt(30 * records.size()),
             1 + random.nextInt(20),
-            false,
+            Start.Edge.BEGINNING,
             false,
             false,
             FileFilter.ALL);

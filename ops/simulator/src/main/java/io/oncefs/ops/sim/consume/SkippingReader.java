@@ -6,6 +6,7 @@ import io.oncefs.client.consume.InputContext;
 import io.oncefs.client.consume.InputReader;
 import io.oncefs.client.consume.Position;
 import io.oncefs.client.consume.ReadSettings;
+import io.oncefs.client.consume.Start;
 import io.oncefs.client.core.Failure;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
@@ -41,7 +42,7 @@ final class SkippingReader extends Actor {
             pipeline.records().size(),
             1 << 20,
             1_000,
-            false,
+            Start.Edge.BEGINNING,
             true,
             false,
             FileFilter.ALL);

@@ -87,7 +87,8 @@ class MirrorScenarioTest {
     west.follow(east, "/logs", false).close();
     west.pause(11);
     EntryState plain =
-        new EntryState(FileOptions.DEFAULT, Permission.ofNew("", "", true), List.of(), null, null);
+        new EntryState(
+            FileOptions.DEFAULT, Permission.ofNew("", "", true), List.of(), null, null, null);
     List<MirrorStep> steps =
         List.of(
             new MirrorStep.Attach(1, "/logs", west.status("/logs").progress().position(), false),

@@ -120,13 +120,15 @@ public final class PositionRule {
             .filter(each -> each.number() > position.revision)
             .mapToLong(Revisions.Entry::start)
             .reduce(Math.min(length, position.offset), Math::min);
-    long resume = endOfDoubt(position, reach, end, length, revisions, evidence);
     // Unless a later truncation has replaced a missing revision, nothing says where it began.
     long next = revisions.at(end + 1).number();
     boolean cutLater = next >= position.revision && IdGaps.areClose(position.revision, next);
     if (end > 0 && revisions.at(end).number() < position.revision && !cutLater) {
-      return new Verdict(Verdict.Kind.UNDONE, end, resume);
+      // The position may lie within a record of the file, so the doubt includes its whole chunk.
+      long resume = endOfDoubt(position, reach, end - 1, length, revisions, evidence);
+      return new Verdict(Verdict.Kind.UNDONE, end, Math.max(end, resume));
     }
+    long resume = endOfDoubt(position, reach, end, length, revisions, evidence);
     return new Verdict(resume > end ? Verdict.Kind.MAY_REPEAT : Verdict.Kind.CUT, end, resume);
   }
 
@@ -160,9 +162,9 @@ public final class PositionRule {
     boolean old = chunk != null && !IdGaps.isRestoreBetween(evidence.newestChunk, idOf(chunk));
     boolean own = old && chunk != null && chunk.wasAppendedTo(evidence.file);
     if (number == position.revision) {
-      return chunk != null && chunk.start() < position.offset
+      return (chunk != null && chunk.start() < position.offset)
           ? old
-          : own || IdGaps.isRestoreBetween(position.revision, revisions.latest());
+          : (own || IdGaps.isRestoreBetween(position.revision, revisions.latest()));
     }
     // A second restore can salvage a chunk that the first one had left out.
     long since = Math.min(evidence.newestChunk, position.revision);

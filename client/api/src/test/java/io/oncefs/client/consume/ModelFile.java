@@ -114,6 +114,14 @@ record ModelFile(
         IdGaps.ofPromotion(wallMillis));
   }
 
+  /** Returns whether a record would end at an offset, whatever the sizes of the records. */
+  boolean isBoundary(long offset) {
+    return offset <= first
+        || offset == length()
+        || extents.stream().anyMatch(each -> each.start == offset)
+        || revisions.entries().stream().anyMatch(each -> each.start() == offset);
+  }
+
   FileLayout layout() {
     return new FileLayout(first, length(), false, cuts, null, revisions);
   }

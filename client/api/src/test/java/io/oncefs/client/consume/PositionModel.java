@@ -225,6 +225,11 @@ public final class PositionModel {
         "there is doubt without a restore or a promotion",
         state,
         verdict);
+    require(
+        verdict.isSame() || file.isBoundary(verdict.resume()),
+        "a skip may end within a record",
+        state,
+        verdict);
     checkOtherReaders(state, verdict);
 
     long passed = ModelReader.bits(file.text(), 0, verdict.doubtStart());

@@ -62,7 +62,7 @@ class PositionModelTest {
       delimiter = '|',
       textBlock =
           """
-          chunk, append, backup, truncate 0, chunk, read, restore   | UNDONE     | 1 | 1
+          chunk, append, backup, truncate 0, chunk, read, restore   | UNDONE     | 1 | 2
           chunk, read, backup, truncate 0, read, restore            | SAME       | 1 | 1
           backup, chunk, append, read, restore, salvage, truncate 1 | MAY_REPEAT | 0 | 1
           backup, chunk, read, restore, salvage, chunk              | SAME       | 1 | 1

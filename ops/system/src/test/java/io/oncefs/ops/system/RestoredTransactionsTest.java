@@ -108,7 +108,7 @@ class RestoredTransactionsTest {
 
     try (OnceFs fs = cluster.connect()) {
       Truncated stop = assertThrows(Truncated.class, () -> readAfter(fs, "/log", afterCut));
-      assertTrue(stop.getMessage().contains("unread records before offset 2"), stop::getMessage);
+      assertTrue(stop.getMessage().contains("unread records before offset 4"), stop::getMessage);
       assertEquals("a", readAfter(fs, "/log", afterCut.atFileStart()));
 
       RecordReader task = fs.records("/log", ConsumerOptions.DEFAULT).reader();

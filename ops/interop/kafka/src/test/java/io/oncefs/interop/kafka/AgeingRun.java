@@ -81,7 +81,7 @@ class AgeingRun {
   @Timeout(value = 3, unit = TimeUnit.HOURS)
   void everySizeLevelsOff() throws Exception {
     Path classes = ShortTimers.compile(directory, PERIOD, RELEASE);
-    try (LiveCluster west = LiveCluster.startSmall(false);
+    try (LiveCluster west = LiveCluster.start(1, 3, false);
         LiveCluster east = LiveCluster.start(3);
         Broker broker = new Broker(directory);
         Worker worker = new Worker(directory, broker);

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -40,7 +42,7 @@ final class PodLogs implements AutoCloseable {
   private final int recordsPerPod;
   private final Pod[] pods;
   private final Random random = new Random(1);
-  private final ExecutorService closer = Executors.newFixedThreadPool(4);
+  private final ExecutorService background = Executors.newFixedThreadPool(16);
   private final Map<String, AtomicLong> acknowledged = new ConcurrentHashMap<>();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private long ticks;
@@ -49,10 +51,10 @@ final class PodLogs implements AutoCloseable {
   private static final class Pod {
     private final long number;
     private final String directory;
-    private final Appender appender;
+    private final CompletableFuture<Appender> appender;
     private int sent;
 
-    Pod(long number, String directory, Appender appender) {
+    Pod(long number, String directory, CompletableFuture<Appender> appender) {
       this.number = number;
       this.directory = directory;
       this.appender = appender;
@@ -75,28 +77,38 @@ final class PodLogs implements AutoCloseable {
     for (int slot = (int) (ticks % TICKS_PER_PAUSE);
         slot < Math.min(started, pods.length);
         slot += TICKS_PER_PAUSE) {
-      if (pods[slot] == null) {
-        pods[slot] = start(slot);
-      }
       Pod pod = pods[slot];
-      append(pod);
-      if (pod.sent == recordsPerPod) {
-        pods[slot] = null;
-        retire(pod);
+      if (pod != null) {
+        append(pod);
+      }
+      if (pod == null || pod.sent == recordsPerPod) {
+        pods[slot] = start(slot);
+        if (pod != null) {
+          retire(pod);
+        }
       }
     }
     ticks++;
   }
 
-  private Pod start(int slot) throws IOException {
+  /** Opens a log in the background, so that slow masters do not delay the other logs. */
+  private Pod start(int slot) {
     long number = podsStarted++;
     int kind = (slot + slot / 100) % 100;
     String directory = kind < SPECIAL.size() ? SPECIAL.get(kind) : "pods";
     // Only some pods have directories of their own, because each makes a sample slower.
     String name = kind < 10 ? "pod-" + number + "/app.log" : "pod-" + number + ".log";
-    Appender appender =
-        fs.appender("/logs/" + directory + "/" + name).writer("pod-" + number).open();
-    return new Pod(number, directory, appender);
+    String path = "/logs/" + directory + "/" + name;
+    return new Pod(
+        number, directory, CompletableFuture.supplyAsync(() -> open(path, number), background));
+  }
+
+  private Appender open(String path, long number) {
+    try {
+      return fs.appender(path).writer("pod-" + number).open();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   private void append(Pod pod) throws IOException {
@@ -105,6 +117,7 @@ final class PodLogs implements AutoCloseable {
     random.ints(RECORD_BYTES - 1 - line.length(), '!', '~').forEach(line::appendCodePoint);
     var unused =
         pod.appender
+            .join()
             .appendAsync(line.append('\n').toString().getBytes(UTF_8))
             .whenComplete(
                 (result, failure) -> {
@@ -117,10 +130,10 @@ final class PodLogs implements AutoCloseable {
   }
 
   private void retire(Pod pod) {
-    closer.execute(
+    background.execute(
         () -> {
           try {
-            pod.appender.close();
+            pod.appender.join().close();
           } catch (IOException failed) {
             failures.add(failed);
           }
@@ -145,13 +158,13 @@ final class PodLogs implements AutoCloseable {
   /** Waits for the answers to all appends. */
   void finish() throws InterruptedException {
     Stream.of(pods).filter(Objects::nonNull).forEach(this::retire);
-    closer.shutdown();
-    assertTrue(closer.awaitTermination(5, TimeUnit.MINUTES));
+    background.shutdown();
+    assertTrue(background.awaitTermination(5, TimeUnit.MINUTES));
     assertNoFailure();
   }
 
   @Override
   public void close() {
-    closer.shutdownNow();
+    background.shutdownNow();
   }
 }

@@ -62,7 +62,7 @@ final class ShortTimers {
         new Edit(
             "client/api/src/main/java/io/oncefs/client/consume/CursorSettings.java",
             "128 << 10, 16 << 20",
-            "32 << 10, 128 << 10"),
+            "8 << 10, 32 << 10"),
         new Edit(
             "client/api/src/main/java/io/oncefs/client/consume/CursorFile.java",
             "FileOptions(0, 0, 1 << 20)",

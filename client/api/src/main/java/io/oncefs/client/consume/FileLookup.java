@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.PositionRule.Evidence;
+import io.oncefs.client.core.PositionRule.Mark;
 import io.oncefs.client.core.PositionRule.Verdict;
 import io.oncefs.client.core.RecordEnds;
 import io.oncefs.client.core.RestoreMark;
@@ -172,8 +173,10 @@ final class FileLookup {
     if (verdict.isSame() || verdict.kind() == Verdict.Kind.CUT) {
       return completedFuture(Evidence.NONE);
     }
-    long furthest = position.mark().max(position.history().reach()).offset();
-    return chunks(Math.max(0, verdict.end() - 1), furthest, new ArrayList<>())
+    Mark reach = position.history().reach();
+    // The earlier chunks show that salvaged ones were written after the reach.
+    long from = reach.equals(Mark.NONE) ? Math.max(0, verdict.end() - 1) : 0;
+    return chunks(from, position.mark().max(reach).offset(), new ArrayList<>())
         .thenCombine(
             file().matches(position),
             (listed, same) ->

@@ -443,19 +443,22 @@ final class InputFile {
     return skips;
   }
 
-  private static String describe(Verdict loss) {
+  private String describe(Verdict loss) {
     if (loss.kind() == Verdict.Kind.UNDONE) {
-      return ", but a restore or a failover has undone a truncation or other change before that"
-          + " offset, so it may have unread records before offset "
-          + loss.resume();
+      return ", in a revision that a restore or a failover has undone or renumbered, so it may"
+          + " have unread records before offset "
+          + loss.resume()
+          + ", from its start on";
+    }
+    String doubt =
+        "the records from offset " + loss.end() + " to " + loss.resume() + " may have been read";
+    if (loss.end() == position.beforeCut().offset()) {
+      return ", but after a restore or a failover, " + doubt + " before an earlier skip";
     }
     return ", but only its first "
         + loss.end()
-        + " bytes are known to be the same: it was truncated, or has changed in a restore or a"
-        + " failover"
-        + (loss.kind() == Verdict.Kind.CUT
-            ? ""
-            : ". The records from there to offset " + loss.resume() + " may have been read");
+        + " bytes are known to be the same: it was truncated, or has changed in a restore or a failover"
+        + (loss.kind() == Verdict.Kind.CUT ? "" : ", and " + doubt);
   }
 
   /** Only the bytes that the planner has seen are read, under the revisions that they have now. */

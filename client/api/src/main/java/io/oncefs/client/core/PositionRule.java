@@ -142,10 +142,7 @@ public final class PositionRule {
       return true;
     }
     boolean salvaged =
-        chunk != null
-            && chunk.wasAppendedTo(evidence.file)
-            && IdGaps.isRestoreBetween(idOf(chunk), entry.number())
-            && revisions.origin() == 0;
+        chunk != null && isSalvaged(chunk, entry.number(), evidence) && revisions.origin() == 0;
     // The salvage's revision hides that of a truncation to the same offset.
     boolean continuesRevision =
         IdGaps.isRestoreBetween(position.revision, entry.number())
@@ -199,7 +196,9 @@ public final class PositionRule {
       boolean appended =
           revisions.origin() != 0
               ? !IdGaps.isRestoreBetween(position.revision, number)
-              : chunk != null && listed && !IdGaps.isRestoreBetween(idOf(chunk), number);
+              : (chunk != null && listed && !isSalvaged(chunk, number, evidence));
+      // A salvage uses only the first revision after its restore.
+      appended |= follows(number, position.revision) || follows(number, reach.revision);
       written =
           appended || !IdGaps.isRestoreBetween(written, number)
               ? number
@@ -210,6 +209,14 @@ public final class PositionRule {
       }
     }
     return doubtEnd;
+  }
+
+  private static boolean isSalvaged(ChunkInfo chunk, long revision, Evidence evidence) {
+    return chunk.wasAppendedTo(evidence.file) && IdGaps.isRestoreBetween(idOf(chunk), revision);
+  }
+
+  private static boolean follows(long revision, long earlier) {
+    return revision > earlier && !IdGaps.isRestoreBetween(earlier, revision);
   }
 
   private static boolean covers(Mark read, long offset, long revision) {

@@ -49,7 +49,12 @@ record ModelReader(Position position, ModelFile seen, long delivered, long repor
       boolean differs =
           canCompareChecksum(file) && !checksum(file, read.offset()).equals(read.checksum());
       evidence =
-          Evidence.of(ModelFile.ID, file.layout(), file.chunksFrom(first.end() - 1), 0, differs);
+          Evidence.of(
+              ModelFile.ID,
+              file.layout(),
+              file.chunksFrom(position.history().reach().equals(Mark.NONE) ? first.end() - 1 : 0),
+              0,
+              differs);
     }
     return position.judge(file.length(), file.revisions(), evidence);
   }

@@ -248,6 +248,12 @@ public final class PositionModel {
     }
     require(right, "a record is skipped or lost silently", state, verdict);
 
+    require(
+        reader.read(file, verdict, 0).judge(file).isSame(),
+        "a reader stops twice for one loss",
+        state,
+        verdict);
+
     long released = reader.releasedOffset(file);
     if (released >= 0 && !(verdict.isSame() && verdict.resume() == released)) {
       boolean repeats =

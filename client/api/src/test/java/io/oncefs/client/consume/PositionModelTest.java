@@ -94,7 +94,7 @@ class PositionModelTest {
           """
           covers(reach, first, written)                          | false      | is repeated
           !evidence.differs                                      | true       | silently
-          && !cutLater                                           | && false   | silently
+          && !cutLater                                           | && false   | within a record
           !IdGaps.isRestoreBetween(written, number)              | true       | is repeated
           && !stale                                              | && true    | a channel
           """)

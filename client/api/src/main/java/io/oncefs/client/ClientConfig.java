@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.flow.ByteBudget;
 import io.oncefs.client.session.common.SessionSettings;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Printable;
 import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
@@ -91,7 +92,8 @@ record ClientConfig(
             client.getDuration("master-timeout").toNanos(),
             client.getDuration("read-timeout").toNanos(),
             Runtime.getRuntime().maxMemory() / 4,
-            writerSettings),
+            writerSettings,
+            Limits.ROUND_BYTES_PER_FILE_MAX),
         new AppenderSettings(
             writerSettings, append.getBytes("max-unacked"), append.getDuration("max-block")),
         Math.min(client.getBytes("read-ahead"), Runtime.getRuntime().maxMemory() / 16),
@@ -105,7 +107,8 @@ record ClientConfig(
             session.masterAttemptNanos(),
             session.readAttemptNanos(),
             session.readAheadBytes(),
-            session.writer());
+            session.writer(),
+            Limits.ROUND_BYTES_PER_FILE_MAX);
     return new ClientConfig(changed, appender, readAhead, rebind);
   }
 

@@ -457,7 +457,8 @@ final class InputFile {
     }
     return ", but only its first "
         + loss.end()
-        + " bytes are known to be the same: it was truncated, or has changed in a restore or a failover"
+        + " bytes are known to be the same: it was truncated, or has changed in a restore or a"
+        + " failover"
         + (loss.kind() == Verdict.Kind.CUT ? "" : ", and " + doubt);
   }
 

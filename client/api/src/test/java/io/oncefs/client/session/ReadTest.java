@@ -10,6 +10,7 @@ import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.client.session.read.ReadAhead;
 import io.oncefs.client.session.read.TailSession;
 import io.oncefs.client.session.write.AppendSession;
+import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReplicaLocation;
@@ -133,7 +134,8 @@ class ReadTest {
         defaults.masterAttemptNanos(),
         defaults.readAttemptNanos(),
         bytes,
-        defaults.writer());
+        defaults.writer(),
+        Limits.ROUND_BYTES_PER_FILE_MAX);
   }
 
   private ReadAhead ahead(ClusterSession client) {

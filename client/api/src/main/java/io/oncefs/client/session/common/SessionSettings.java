@@ -27,7 +27,12 @@ public record SessionSettings(
   /** A request timeout of 30 seconds, attempts of 2 seconds, and 64 MiB of read-ahead. */
   public static final SessionSettings DEFAULT =
       new SessionSettings(
-          30_000_000_000L, 2_000_000_000L, 2_000_000_000L, 64L << 20, WriterSettings.DEFAULT);
+          30_000_000_000L,
+          2_000_000_000L,
+          2_000_000_000L,
+          64L << 20,
+          WriterSettings.DEFAULT,
+          Limits.ROUND_BYTES_PER_FILE_MAX);
 
   public SessionSettings {
     Checks.argument(
@@ -37,21 +42,5 @@ public record SessionSettings(
         requestNanos <= TimeUnit.MILLISECONDS.toNanos(Limits.REQUEST_TIMEOUT_MILLIS_MAX),
         "the request timeout must be at most 10 minutes, got %s s",
         TimeUnit.NANOSECONDS.toSeconds(requestNanos));
-  }
-
-  /** Pushes only the parts that the masters would not take. */
-  public SessionSettings(
-      long requestNanos,
-      long masterAttemptNanos,
-      long readAttemptNanos,
-      long readAheadBytes,
-      WriterSettings writer) {
-    this(
-        requestNanos,
-        masterAttemptNanos,
-        readAttemptNanos,
-        readAheadBytes,
-        writer,
-        Limits.ROUND_BYTES_PER_FILE_MAX);
   }
 }

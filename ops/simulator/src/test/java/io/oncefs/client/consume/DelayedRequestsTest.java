@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -223,6 +224,21 @@ class DelayedRequestsTest {
     staging.run();
 
     assertEquals(Optional.empty(), await(committed));
+  }
+
+  @Test
+  void aReaderWaitsWhileTheSalvageMayBringItsBytesBack() {
+    file = change(id -> new MasterRequest.CreateFile(id, "/late", OPTIONS, true, true)).file();
+    int backup = cluster.backUp();
+    append("read");
+    cluster.servers.forEach(SimNode::kill);
+    restore(backup);
+    Probe probe = new Probe(positionAt(4), 0, "/late", Probe.Scope.MEASURE, null);
+
+    Probe.Failed waiting =
+        assertInstanceOf(Probe.Failed.class, await(new FileLookup(context(), probe).run()));
+    assertEquals(Failure.Kind.UNAVAILABLE, waiting.failure().kind());
+    assertTrue(waiting.failure().message().contains("salvage"), waiting::toString);
   }
 
   @Test

@@ -133,7 +133,7 @@ public record Position(
       return next.with(wider.movedTo(next.mark()));
     }
     // Below feature level 9, later appends could not be told from bytes that have returned.
-    return revisions.pending() || revisions.latest() > read.revision
+    return revisions.pending() || revisions.latest() != read.revision
         ? next.with(new ReadHistory(null, new Cut(read.mark(), read.checksum()), history.reach()))
         : next;
   }

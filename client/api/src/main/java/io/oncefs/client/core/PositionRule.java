@@ -155,7 +155,8 @@ public final class PositionRule {
   /** Decides by the ids of the chunks, which show a restore below feature level 9 too. */
   private static boolean hasSeenChunk(
       Mark position, Revisions revisions, @Nullable ChunkInfo chunk, Evidence evidence) {
-    long number = revisions.at(position.offset).number();
+    Revisions.Entry entry = revisions.at(position.offset);
+    long number = entry.number();
     boolean old = chunk != null && !IdGaps.isRestoreBetween(evidence.newestChunk, idOf(chunk));
     boolean own = old && chunk != null && chunk.wasAppendedTo(evidence.file);
     if (number == position.revision) {
@@ -166,7 +167,13 @@ public final class PositionRule {
     // A second restore can salvage a chunk that the first one had left out.
     long since = Math.min(evidence.newestChunk, position.revision);
     boolean stale = chunk != null && IdGaps.isRestoreBetween(idOf(chunk), since);
-    return own && !stale && IdGaps.isRestoreBetween(position.revision, number);
+    // The salvage can also bring back a chunk that a lost truncation had cut off.
+    boolean fits =
+        revisions.origin() != 0
+            || revisions.at(entry.start()).number() == position.revision
+            || evidence.cutUpTo(entry.start()).length() == entry.start()
+            || (chunk != null && idOf(chunk) >= evidence.newestChunk);
+    return own && !stale && fits && IdGaps.isRestoreBetween(position.revision, number);
   }
 
   /**
@@ -194,9 +201,10 @@ public final class PositionRule {
       }
       // The chunks of a mirror's copy say nothing about a salvage on its source.
       boolean appended =
-          revisions.origin() != 0
-              ? !IdGaps.isRestoreBetween(position.revision, number)
-              : (chunk != null && listed && !isSalvaged(chunk, number, evidence));
+          revisions.origin() == 0
+              && chunk != null
+              && listed
+              && !isSalvaged(chunk, number, evidence);
       // A salvage uses only the first revision after its restore.
       appended |= follows(number, position.revision) || follows(number, reach.revision);
       written =

@@ -77,14 +77,19 @@ record ModelFile(
   }
 
   /** See the masters' {@code Salvage.hasMovedOn}. */
-  boolean hasMovedOn() {
+  boolean hasMovedOn(long chunk) {
     long sinceRestore = revisions.latest() - restoredBelow;
     long start = revisions.at(Long.MAX_VALUE).start();
     boolean onlySalvaged =
         (sinceRestore == 1 || sinceRestore == gap)
             && start < length()
             && extents.stream().allMatch(each -> each.start < start || each.chunk < restoredBelow);
-    return sinceRestore > 0 && !onlySalvaged;
+    if (sinceRestore > 0) {
+      return !onlySalvaged;
+    }
+    return revisions.origin() == 0
+        && IdGaps.isRestoreBetween(chunk, revisions.latest())
+        && (cuts.count() > 0 || extents.get(extents.size() - 1).chunk != lastChunk);
   }
 
   ModelFile trim() {

@@ -17,6 +17,7 @@ public final class PositionModel {
   static final String EXCUSED_READER = "excused: replaced records pass without a checksum";
   static final String EXCUSED_CHANNEL = "excused: replaced records pass in a channel";
   static final String EXCUSED_STOP = "excused: stops again after a skipped loss, unlike 0.4.0";
+  static final String EXCUSED_TWICE = "excused: stops twice for a second loss";
 
   private static final int LENGTH_MAX = 3;
   private static final long HOUR_MILLIS = 3_600_000;
@@ -179,7 +180,7 @@ public final class PositionModel {
       if (each.id >= cluster.lostFrom
           && each.id < file.restoredBelow()
           && !file.open()
-          && !file.hasMovedOn()
+          && !file.hasMovedOn(each.id)
           && each.predecessor == file.lastChunk()
           && each.start == file.length()) {
         step("salvage", state.with(file.add(each.id, true, false, each.text)));
@@ -239,7 +240,7 @@ public final class PositionModel {
     if (!right
         && verdict.isSame()
         && history.contains("salvage")
-        && !reader.streamContinues(file)
+        && !reader.position().beforeCut().isWithin(file.length(), file.revisions())
         && !reader.canCompareChecksum(file)) {
       require(
           isSalvagedOverCommit() || state.cluster.disasters > 1, "a wrong salvage", state, verdict);
@@ -248,11 +249,12 @@ public final class PositionModel {
     }
     require(right, "a record is skipped or lost silently", state, verdict);
 
-    require(
-        reader.read(file, verdict, 0).judge(file).isSame(),
-        "a reader stops twice for one loss",
-        state,
-        verdict);
+    if (!reader.read(file, verdict, 0).judge(file).isSame()) {
+      // The offset of one loss and the revision of another can together cover further bytes.
+      boolean merges = !verdict.isSame() && !reader.position().history().reach().equals(Mark.NONE);
+      require(merges, "a reader stops twice for one loss", state, verdict);
+      count(EXCUSED_TWICE);
+    }
 
     long released = reader.releasedOffset(file);
     if (released >= 0 && !(verdict.isSame() && verdict.resume() == released)) {

@@ -50,7 +50,8 @@ class PositionModelTest {
         List.of(
             PositionModel.EXCUSED_READER,
             PositionModel.EXCUSED_CHANNEL,
-            PositionModel.EXCUSED_STOP)) {
+            PositionModel.EXCUSED_STOP,
+            PositionModel.EXCUSED_TWICE)) {
       assertTrue(counts.getOrDefault(each, 0L) < histories / 2_000, each);
     }
     assertTrue(counts.get("verdict UNDONE") + counts.get("verdict MAY_REPEAT") < histories / 20);
@@ -96,7 +97,7 @@ class PositionModelTest {
           !evidence.differs                                      | true       | silently
           && !cutLater                                           | && false   | within a record
           !IdGaps.isRestoreBetween(written, number)              | true       | is repeated
-          && !stale                                              | && true    | a channel
+          && !stale && fits                                      | && true    | a channel
           """)
   void aMutantOfTheRuleIsKilled(
       String original, String mutant, String finding, @TempDir Path classes) throws Exception {

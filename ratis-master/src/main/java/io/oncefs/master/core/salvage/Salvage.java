@@ -3,6 +3,7 @@ package io.oncefs.master.core.salvage;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.IdGaps;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
@@ -32,6 +33,7 @@ import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileStatus.Access;
+import io.oncefs.protocol.file.Revisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -151,22 +153,32 @@ public final class Salvage {
   }
 
   /**
-   * Returns whether anything but the salvage has changed a file's bytes since the restore. A late
-   * chunk must not continue such a file. Readers could not tell it from new appends, and would skip
-   * or repeat records.
+   * Returns whether anything but the salvage has changed a file's bytes since a chunk was lost. A
+   * late chunk must not continue such a file. Readers could not tell it from new appends, and would
+   * skip or repeat records.
    */
-  public static boolean hasMovedOn(RowSource rows, FileId id) {
+  public static boolean hasMovedOn(RowSource rows, FileId id, ChunkId chunk) {
     FileRow file = new FileTree(rows).row(id);
-    int revisions = file == null ? 0 : new RevisionIndex(rows).revisionsSinceRestore(file);
-    if (file == null || revisions == 0) {
+    if (file == null) {
       return false;
     }
+    RevisionIndex index = new RevisionIndex(rows);
     ChunkId lastId = file.lastChunk();
     ChunkRow last = lastId == null ? null : new ChunkIndex(rows).row(lastId);
-    return revisions > 1
-        || rows.rows(NamespaceTables.SALVAGED).get(id) == null
-        || last == null
-        || !(last.isOpen() || last.start() + last.sealedLength() == file.sealedLength());
+    boolean endsWithLast =
+        last != null
+            && (last.isOpen() || last.start() + last.sealedLength() == file.sealedLength());
+    int sinceRestore = index.revisionsSinceRestore(file);
+    if (sinceRestore > 0) {
+      return sinceRestore > 1
+          || !endsWithLast
+          || rows.rows(NamespaceTables.SALVAGED).get(id) == null;
+    }
+    // The chunk may have missed the salvage of an earlier restore.
+    Revisions revisions = index.of(file);
+    return revisions.origin() == 0
+        && IdGaps.isRestoreBetween(chunk.value(), revisions.latest())
+        && (!endsWithLast || file.edits().truncations().count() > 0);
   }
 
   /**

@@ -402,7 +402,9 @@ public final class Salvager implements LostChunks {
         chunk.replicas,
         replaced.contains(chunk.id)
             || (!chunk.trusted && needsKey(description.file()))
-            || environment.views().read(rows -> Salvage.hasMovedOn(rows, description.file())));
+            || environment
+                .views()
+                .read(rows -> Salvage.hasMovedOn(rows, description.file(), chunk.id)));
   }
 
   private boolean needsKey(FileId file) {

@@ -22,11 +22,6 @@ public record ChunkServerCodec(ChunkService service, CallContext caller)
   private static final DecodedSizeEstimator SIZE_ESTIMATOR =
       DecodedSizeEstimator.of(ChunkCall.getDescriptor());
 
-  /** Creates the codec of a plaintext connection. */
-  public ChunkServerCodec(ChunkService service) {
-    this(service, CallContext.UNAUTHENTICATED);
-  }
-
   @Override
   public ChunkCall parse(byte[] bytes) throws MalformedMessage {
     SIZE_ESTIMATOR.check(bytes);

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.wire.proto.AppendRecordProto;
 import io.oncefs.wire.proto.AppendRequest;
 import io.oncefs.wire.proto.ChunkCall;
@@ -27,7 +28,8 @@ class DecodedSizeEstimatorTest {
 
   private final ChunkServerCodec chunks =
       new ChunkServerCodec(
-          (caller, target, request, answer) -> assertTrue(false, "no request is expected"));
+          (caller, target, request, answer) -> assertTrue(false, "no request is expected"),
+          CallContext.UNAUTHENTICATED);
 
   private static ChunkCall with(int number, Field field) {
     return ChunkCall.newBuilder()

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.runtime.sim.FailOnFault;
 import io.oncefs.wire.FakeServerCall;
@@ -56,7 +57,9 @@ class MemoryLimiterTest {
     ServiceStream<?, ?, ?> stream =
         new ServiceStream<>(
             call,
-            new ChunkServerCodec((caller, target, request, answer) -> answer.accept(reply)),
+            new ChunkServerCodec(
+                (caller, target, request, answer) -> answer.accept(reply),
+                CallContext.UNAUTHENTICATED),
             new HandlerRunner(new FailOnFault()),
             memory,
             streams::remove,

@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Done;
 import io.oncefs.runtime.sim.FailOnFault;
@@ -79,7 +80,8 @@ class ServiceStreamTest {
                 (caller, target, request, answer) -> {
                   dispatched.add(request.chunk().value());
                   unanswered.add(answer);
-                }),
+                },
+                CallContext.UNAUTHENTICATED),
             new HandlerRunner(new FailOnFault()),
             new MemoryLimiter(Long.MAX_VALUE, Set.of()),
             ended::add,

@@ -20,6 +20,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.Batch;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.IdempotencyRecord;
@@ -214,7 +215,8 @@ class WireMutationTest {
   }
 
   private static boolean isCall(byte[] input) {
-    ChunkServerCodec codec = new ChunkServerCodec((caller, target, request, answer) -> {});
+    ChunkServerCodec codec =
+        new ChunkServerCodec((caller, target, request, answer) -> {}, CallContext.UNAUTHENTICATED);
     try {
       codec.handlerFor(codec.parse(input), reply -> {}).run();
       return true;

@@ -465,7 +465,11 @@ final class InputFile {
   /** Only the bytes that the planner has seen are read, under the revisions that they have now. */
   private boolean passPlanned(Verdict verdict) {
     long left = verdict.isSame() ? bound.offset() : verdict.doubtStart();
-    if (position.offset() <= left) {
+    // A batch of version 0.3.0 can begin before a truncation, and end after it.
+    Verdict start = position.judge(length(), measurement().revisions(), Evidence.NONE);
+    if (start.kind() == Verdict.Kind.CUT && !passLoss(start)) {
+      return false;
+    } else if (position.offset() <= left) {
       position = at(position.offset()).withChecksum(position.checksum());
     }
     return passBound(Math.max(left, position.offset()));

@@ -157,7 +157,8 @@ class ReferencesTest {
 
             Every server has an admin HTTP port, two above its gRPC or S3 port. GET routes also answer HEAD, and need no token.
             Responses are JSON unless the route is a probe or says otherwise. An error is
-            `{"error": {"code": "...", "message": "..."}}`.
+            `{"error": {"code": "...", "message": "..."}}`. While the masters elect a leader, the routes that read metadata return
+            503. Try again after a few seconds.
 
             POST routes need the header `Authorization: Bearer TOKEN` with the value of `oncefs.admin-token`. If no token is
             configured, the header is still required, and the request must come from a master's host. A POST returns:

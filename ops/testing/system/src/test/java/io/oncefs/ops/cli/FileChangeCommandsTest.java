@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.Retention;
+import io.oncefs.ops.testbed.Fsck;
 import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,7 +74,7 @@ class FileChangeCommandsTest {
     assertEquals("456789", Files.readString(directory.resolve("trim/f")));
     assertTrue(exits(0, "chunk ls /trim/f -o plain").out().contains("\t4\t6\tSEALED"));
     exits(3, "chunk locate /trim/f 3");
-    exits(0, "fsck /trim");
+    Fsck.awaitClean("/trim", "--masters=" + cluster.masters());
   }
 
   @Test
@@ -89,7 +90,7 @@ class FileChangeCommandsTest {
 
     assertEquals("newerolderolder", cluster.read("/share/b"));
     assertEquals(List.of("0", "5", "10"), json("chunk ls /share/b").findValuesAsText("start"));
-    String summary = exits(0, "fsck /share").err();
+    String summary = Fsck.awaitClean("/share", "--masters=" + cluster.masters()).err();
     assertTrue(summary.contains("2 files, 2 sealed chunks, 4 replicas read"), summary);
   }
 

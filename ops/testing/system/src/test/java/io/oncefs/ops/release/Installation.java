@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.ops.cli.CommandResult;
+import io.oncefs.ops.testbed.Fsck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -155,9 +156,18 @@ final class Installation implements AutoCloseable {
    */
   Result inProcess(String arguments) {
     List<String> line = new ArrayList<>(List.of(arguments.split(" ", -1)));
-    line.add("--config=" + cluster().resolve("oncefs.conf"));
+    line.add(configOption());
     CommandResult result = CommandResult.run(line.toArray(String[]::new));
     return new Result(result.exit(), result.out(), result.err());
+  }
+
+  /** Checks all files, as soon as their new chunks are fully replicated. */
+  void awaitCleanFsck() {
+    Fsck.awaitClean("/", configOption());
+  }
+
+  private String configOption() {
+    return "--config=" + cluster().resolve("oncefs.conf");
   }
 
   /** Runs a program as the user of the tests. */

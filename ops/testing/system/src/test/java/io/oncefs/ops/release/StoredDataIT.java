@@ -131,21 +131,7 @@ class StoredDataIT {
       }
       assertEquals(lines(1, EVENTS + 1), text(fs, "/restored"));
     }
-    await().atMost(PATIENCE).until(this::hasAllReplicas);
-  }
-
-  /**
-   * A new chunk can miss a chunkserver that has just started, until it is re-replicated. Any other
-   * problem fails at once.
-   */
-  private boolean hasAllReplicas() throws Exception {
-    var checked = installed.inProcess("fsck /");
-    List<String> problems = checked.out().lines().filter(each -> each.startsWith("/")).toList();
-    if (!problems.isEmpty() && problems.stream().allMatch(each -> each.contains("UNDER_GOAL"))) {
-      return false;
-    }
-    checked.ok();
-    return true;
+    installed.awaitCleanFsck();
   }
 
   private static void editEvents(OnceFs fs) throws IOException {
@@ -226,7 +212,7 @@ class StoredDataIT {
       }
       assertEquals(lines(1, 1_000), text(fs, "/clone"));
     }
-    installed.inProcess("fsck /").ok();
+    installed.awaitCleanFsck();
   }
 
   /** Starts the cluster with a new CA, because the fixture contains no keys. */
@@ -422,7 +408,7 @@ class StoredDataIT {
     fs.undelete("/deleted");
     assertEquals(lines(1, 100), text(fs, "/deleted"));
     assertEquals(lines(1, EVENTS + 1), text(fs, "/logs/events"));
-    installed.inProcess("fsck /").ok();
+    installed.awaitCleanFsck();
   }
 
   private static AppendResult append(OnceFs fs, int event) throws IOException {

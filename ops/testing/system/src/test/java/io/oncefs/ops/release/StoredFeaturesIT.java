@@ -84,7 +84,7 @@ class StoredFeaturesIT {
           this::assertStream,
           () -> assertMirrorContinues(fs));
     }
-    installed.inProcess("fsck /").ok();
+    installed.awaitCleanFsck();
   }
 
   /** The backup is from before the chunks were coded, and has the tail of the file open. */

@@ -33,6 +33,7 @@ import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.s3.Gateway;
 import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.ops.testbed.Fsck;
 import io.oncefs.ops.testbed.TestCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -145,7 +146,7 @@ class StoredSitesIT {
     // The plaintext cluster has two chunkservers, so each chunk lacks its third replica.
     JsonNode findings = CommandResult.run("fsck", "/", "-ojson", "-m", plain.masters()).json();
     assertEquals(Set.of("2 intact replicas of 3"), Set.copyOf(findings.findValuesAsText("detail")));
-    run("fsck", "/", secureConfig());
+    Fsck.awaitClean("/", secureConfig());
   }
 
   @Test

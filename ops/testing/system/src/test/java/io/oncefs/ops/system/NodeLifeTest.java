@@ -18,6 +18,7 @@ import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.daemon.ChunkStores;
 import io.oncefs.ops.testbed.Contents;
+import io.oncefs.ops.testbed.Fsck;
 import io.oncefs.ops.testbed.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,7 +116,7 @@ class NodeLifeTest {
           .until(() -> server(cluster, old).path("duty").asText().equals("LEFT"));
       assertEquals("safe to stop permanently", server(cluster, old).path("note").asText());
       assertContent(fs, content);
-      oncefs(cluster, "fsck", "/").exits(0);
+      Fsck.awaitClean("/", "--masters=" + cluster.masters());
       oncefs(cluster, "server", "forget", "--yes", server(cluster, old).path("store").asText())
           .exits(5);
     }

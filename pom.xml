@@ -44,7 +44,7 @@
 
   <properties>
     <!-- The version of OnceFS. After a change, update the generated files (see ops/docs/contributing.md). -->
-    <revision>0.5.0</revision>
+    <revision>0.6.0</revision>
 
     <maven.compiler.release>25</maven.compiler.release>
     <!-- For the code that runs in other programs' JVMs. Spark 3.5 runs on nothing newer, and Flink uses it by default. -->

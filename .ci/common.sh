@@ -2,7 +2,7 @@
 # Shared by run and full: the stages, their times, and the programs that the tests need.
 
 # The commits of the releases, the oldest first.
-releases=(09ea0a7b 56713a07 85726de1 33dcb75e 6eb7c90d)
+releases=(09ea0a7b 56713a07 85726de1 33dcb75e 6eb7c90d 7f2af8dd)
 
 status=0
 times=()

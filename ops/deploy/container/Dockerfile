@@ -1,5 +1,5 @@
 # Build this in the top directory of the unpacked release:
-#   docker build -f ops/deploy/container/Dockerfile -t oncefs:0.5.0 .
+#   docker build -f ops/deploy/container/Dockerfile -t oncefs:0.6.0 .
 ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 

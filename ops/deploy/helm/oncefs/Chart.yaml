@@ -2,6 +2,6 @@ apiVersion: v2
 name: oncefs
 description: A distributed file system with exactly-once append
 type: application
-version: 0.5.0
-appVersion: 0.5.0
+version: 0.6.0
+appVersion: 0.6.0
 kubeVersion: ">=1.21.0-0"

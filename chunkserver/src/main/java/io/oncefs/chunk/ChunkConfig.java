@@ -12,6 +12,7 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.common.config.TlsSettings;
+import io.oncefs.common.config.VoteTimeouts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -59,6 +60,7 @@ public record ChunkConfig(
                 config.getBytes("queue-bytes"),
                 config.getInt("queue-requests")),
             CoreSettings.DEFAULT
+                .withVotes(VoteTimeouts.of(root))
                 .withPipelineDepth(config.getInt("pipeline"))
                 .withTables(
                     WriterTableLimits.DEFAULT.withBytesMax(config.getBytes("writer-table-bytes"))),

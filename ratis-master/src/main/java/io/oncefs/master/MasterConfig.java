@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.HostPort;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.ratis.membership.MasterQuorum;
 import io.oncefs.master.ratis.membership.Member;
@@ -35,6 +36,7 @@ public record MasterConfig(
     FileOptions defaults,
     long leaseMillis,
     long heartbeatMillis,
+    VoteTimeouts votes,
     MaintenanceSettings maintenance,
     RaftTiming timing,
     SnapshotPolicy snapshots,
@@ -76,6 +78,7 @@ public record MasterConfig(
             config.getBytes("defaults.chunk-size")),
         config.getDuration("lease").toMillis(),
         config.getDuration("heartbeat").toMillis(),
+        VoteTimeouts.of(root),
         new MaintenanceSettings(
             config.getDuration("trash").toMillis(),
             config.getDuration("lock-grace").toMillis(),
@@ -119,6 +122,7 @@ public record MasterConfig(
         defaults,
         leaseMillis,
         heartbeatMillis,
+        votes,
         maintenance,
         changedTiming,
         snapshots,

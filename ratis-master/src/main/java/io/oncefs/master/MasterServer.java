@@ -239,6 +239,7 @@ public final class MasterServer implements AutoCloseable {
         config.defaults(),
         config.leaseMillis(),
         config.heartbeatMillis(),
+        config.votes(),
         config.maintenance(),
         NodeSettings.QUEUED_CHANGES_MAX,
         config.rack());

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.ratis.membership.RaftTiming;
 import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
@@ -72,6 +73,7 @@ class FullDiskTest {
         new FileOptions(3, 2, MIB),
         10_000,
         1_000,
+        VoteTimeouts.DEFAULT,
         MaintenanceSettings.DEFAULT,
         RaftTiming.quick(),
         SnapshotPolicy.standard(),

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.log.LogStatus.Role;
 import io.oncefs.master.ratis.membership.RaftTiming;
@@ -102,6 +103,7 @@ class MasterServerTest {
         new FileOptions(3, 2, 1 << 20),
         10_000,
         1_000,
+        VoteTimeouts.DEFAULT,
         MaintenanceSettings.DEFAULT,
         timing,
         SnapshotPolicy.standard(),

@@ -287,7 +287,12 @@ public final class CoreFixture {
 
   /** Returns a fixture that leads a file's first chunk, with batch 0 committed. */
   public static CoreFixture leading() {
+    return leading(CoreSettings.DEFAULT);
+  }
+
+  public static CoreFixture leading(CoreSettings settings) {
     CoreFixture fixture = new CoreFixture();
+    fixture.context.settings = settings;
     fixture.ask(new ChunkRequest.OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
     fixture.commitAll();
     assertEquals(0, fixture.masterRequests.size());
@@ -317,6 +322,7 @@ public final class CoreFixture {
 
   /** A server context that a test may change. */
   public static final class MutableContext implements ServerContext {
+    public CoreSettings settings = CoreSettings.DEFAULT;
     public long floor;
     public Generation generation = new Generation(1);
     public boolean registered = true;
@@ -355,7 +361,7 @@ public final class CoreFixture {
 
     @Override
     public CoreSettings settings() {
-      return CoreSettings.DEFAULT;
+      return settings;
     }
 
     @Override

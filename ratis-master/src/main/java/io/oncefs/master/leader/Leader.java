@@ -3,6 +3,7 @@ package io.oncefs.master.leader;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.DeletionHold;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.context.MasterMetrics;
@@ -100,6 +101,7 @@ public final class Leader implements SealContext {
   public Leader(
       NodeId self,
       MaintenanceSettings maintenance,
+      VoteTimeouts votes,
       Host host,
       EventLoop loop,
       TableViews views,
@@ -116,7 +118,7 @@ public final class Leader implements SealContext {
     this.proposer = proposer;
     ServerLoad serverLoad = new ServerLoad(proposer, views, liveness, clock, host.entropy());
     this.allocator = new ChunkAllocator(proposer, views, serverLoad, calls, clock, metrics);
-    this.sealer = new Sealer(this, proposer, calls, loop, clock, metrics);
+    this.sealer = new Sealer(this, votes, proposer, calls, loop, clock, metrics);
     this.openChunkMonitor =
         new OpenChunkMonitor(proposer, liveness, serverLoad, clock, sealer::isSealing);
     this.confirmations = new SealConfirmations(proposer);

@@ -47,14 +47,12 @@ import org.jspecify.annotations.Nullable;
  * effects.
  */
 public final class SealCoordinator {
-  /** How long the remaining replicas are waited for once a majority has replied. */
-  static final long GRACE_NANOS = 50_000_000;
-
   static final long RETRY_MIN_NANOS = 50_000_000;
   static final long RETRY_MAX_NANOS = 2_000_000_000;
 
   private final ChunkId chunk;
   private final boolean restored;
+  private final long graceNanos;
   private final Map<StoreId, FenceState> fences = new LinkedHashMap<>();
   private final Set<String> alarmed = new HashSet<>();
   private Set<StoreId> expired = Set.of();
@@ -66,8 +64,10 @@ public final class SealCoordinator {
 
   /**
    * @param restored whether lost masters may have sealed the chunk and moved its replicas
+   * @param graceNanos how long the remaining replicas are waited for once a majority has replied
    */
-  public SealCoordinator(ChunkId chunk, List<Replica> replicas, boolean restored) {
+  public SealCoordinator(ChunkId chunk, List<Replica> replicas, boolean restored, long graceNanos) {
+    this.graceNanos = graceNanos;
     this.chunk = chunk;
     this.restored = restored;
     for (Replica replica : replicas) {
@@ -308,8 +308,8 @@ public final class SealCoordinator {
     }
     Long end = graceEndNanos;
     if (end == null) {
-      graceEndNanos = nowNanos + GRACE_NANOS;
-      effects.add(new SealEffect.Wake(GRACE_NANOS));
+      graceEndNanos = nowNanos + graceNanos;
+      effects.add(new SealEffect.Wake(graceNanos));
       return false;
     }
     return nowNanos - end >= 0;

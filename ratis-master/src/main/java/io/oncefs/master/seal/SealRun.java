@@ -74,7 +74,7 @@ final class SealRun {
     this.startNanos = startNanos;
     this.sealer = sealer;
     this.coordinator =
-        new SealCoordinator(row.id(), row.replicas(), sealer.context().isRestored(row.id()));
+        new SealCoordinator(row.id(), row.replicas(), sealer.context().isRestored(row.id()), sealer.graceNanos());
     if (sealer.context().isSalvaging()) {
       coordinator.expectSuccessor();
     }
@@ -227,7 +227,7 @@ final class SealRun {
         this,
         sealer.context().locate(replica).destination(),
         new ChunkRequest.Fence(row.id()),
-        timeout.nanos(FENCE_TIMEOUT_NANOS),
+        timeout.nanos(Math.max(FENCE_TIMEOUT_NANOS, sealer.graceNanos())),
         CallListener.of(
             reply -> {
               if (reply instanceof ChunkReply.Fenced fenced) {

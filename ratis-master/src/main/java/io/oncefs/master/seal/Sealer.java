@@ -3,6 +3,7 @@ package io.oncefs.master.seal;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
@@ -57,6 +58,7 @@ public final class Sealer {
       Set.of(Code.DIVERGED, Code.NOT_HERE, Code.CORRUPT);
 
   private final SealContext context;
+  private final long graceNanos;
   private final Proposer proposer;
   private final ChunkCalls calls;
   private final EventLoop loop;
@@ -66,12 +68,14 @@ public final class Sealer {
 
   public Sealer(
       SealContext context,
+      VoteTimeouts votes,
       Proposer proposer,
       ChunkCalls calls,
       EventLoop loop,
       Clock clock,
       MasterMetrics metrics) {
     this.context = context;
+    this.graceNanos = votes.sealGraceNanos();
     this.proposer = proposer;
     this.calls = calls;
     this.loop = loop;
@@ -330,6 +334,10 @@ public final class Sealer {
             reply -> loop.execute(() -> schedule(run, 0, () -> listener.onReply(reply))),
             (failure, detail) ->
                 loop.execute(() -> schedule(run, 0, () -> listener.onFailure(failure, detail)))));
+  }
+
+  long graceNanos() {
+    return graceNanos;
   }
 
   SealContext context() {

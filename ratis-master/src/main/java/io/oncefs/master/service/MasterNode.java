@@ -154,6 +154,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
         new Leader(
             settings.node(),
             settings.maintenance(),
+            settings.votes(),
             host,
             loop,
             views,
@@ -178,7 +179,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
             replies);
     RoundCoordinator rounds =
         new RoundCoordinator(
-            new Round.Context(proposer, loop, views, leader, calls, replies), clock);
+            new Round.Context(proposer, loop, views, leader, calls, replies, settings.votes()), clock);
     this.changes =
         new NamespaceChangeHandler(
             proposer,

@@ -2,6 +2,7 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.Checks;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.model.FileOptionRules;
@@ -26,6 +27,7 @@ public record NodeSettings(
     FileOptions defaults,
     long leaseMillis,
     long heartbeatMillis,
+    VoteTimeouts votes,
     MaintenanceSettings maintenance,
     int queuedChangesMax,
     String rack) {

@@ -2,6 +2,7 @@ package io.oncefs.master.service;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
@@ -45,9 +46,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Round {
-  private static final long TIMEOUT_MILLIS = 2_000;
-
-  /** The rate that timeouts allow for pushed bytes. It doubles them for the largest round. */
+  /** The rate that timeouts allow for pushed bytes. The largest round gets 2 seconds more. */
   private static final int PUSHED_BYTES_PER_MILLI = 4 << 10;
 
   private final Context context;
@@ -62,7 +61,13 @@ final class Round {
       TableViews views,
       Leader leader,
       ChunkCalls calls,
-      ReplyFactory replies) {}
+      ReplyFactory replies,
+      VoteTimeouts votes) {
+    /** Returns how long a chunkserver may take for a step that moves this many pushed bytes. */
+    long timeoutNanos(int pushedBytes) {
+      return votes.maxNanos() + TimeUnit.MILLISECONDS.toNanos(graceMillis(pushedBytes));
+    }
+  }
 
   /**
    * @param onEnded receives the committed votes with their primaries; none if the round was aborted
@@ -224,11 +229,6 @@ final class Round {
 
   static int graceMillis(int pushedBytes) {
     return pushedBytes / PUSHED_BYTES_PER_MILLI;
-  }
-
-  /** Returns how long a chunkserver may take for a step that moves this many pushed bytes. */
-  static long timeoutNanos(int pushedBytes) {
-    return TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS + graceMillis(pushedBytes));
   }
 
   /** Starts a step for every item, and continues once all have finished it. */

@@ -115,7 +115,7 @@ final class RoundPart {
         .call(
             holder,
             new ChunkRequest.ClaimPart(user, pushed, primary),
-            Round.timeoutNanos(length()),
+            context.timeoutNanos(length()),
             CallListener.of(
                 reply -> ended.accept(reply instanceof ChunkReply.Done),
                 (cause, detail) -> ended.accept(false)));

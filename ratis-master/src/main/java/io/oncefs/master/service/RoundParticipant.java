@@ -141,7 +141,7 @@ final class RoundParticipant {
         .call(
             primary(),
             request(chunk.chunk(), decidedLsn),
-            Round.timeoutNanos(roundPushedBytes),
+            context.timeoutNanos(roundPushedBytes),
             CallListener.of(
                 reply -> context.loop().execute(() -> onReply(chunk, reply, done)),
                 (cause, detail) ->

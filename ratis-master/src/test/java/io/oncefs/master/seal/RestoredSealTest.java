@@ -8,6 +8,7 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.model.Replica;
 import io.oncefs.protocol.ChunkReply.Fenced;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ class RestoredSealTest {
       new SearchResult(List.of(), List.of(), List.of(), false, null, null, false, List.of());
 
   private final SealCoordinator coordinator =
-      new SealCoordinator(new ChunkId(9), List.of(replica(1), replica(2), replica(3)), true);
+      new SealCoordinator(new ChunkId(9), List.of(replica(1), replica(2), replica(3)), true, VoteTimeouts.DEFAULT.sealGraceNanos());
   private final List<SealEffect> effects = new ArrayList<>();
 
   @Test

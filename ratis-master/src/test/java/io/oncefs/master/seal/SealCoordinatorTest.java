@@ -21,10 +21,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests each rule of a seal, with replicas 1, 2 and 3 opened in generation 5. */
 class SealCoordinatorTest {
-  private static final long AFTER_GRACE = SealCoordinator.GRACE_NANOS + 1;
+  private static final long GRACE = 70_000_000;
+  private static final long AFTER_GRACE = GRACE + 1;
 
   private final SealCoordinator coordinator =
-      new SealCoordinator(new ChunkId(9), List.of(replica(1), replica(2), replica(3)), false);
+      new SealCoordinator(new ChunkId(9), List.of(replica(1), replica(2), replica(3)), false, GRACE);
   private final List<SealEffect> effects = new ArrayList<>();
 
   @Test
@@ -58,10 +59,10 @@ class SealCoordinatorTest {
   void aMajorityIsEnoughOnceTheGraceIsOver() {
     answer(1, 7, 7);
     answer(2, 7, 7);
-    assertTrue(effects.contains(new SealEffect.Wake(SealCoordinator.GRACE_NANOS)));
-    wake(SealCoordinator.GRACE_NANOS - 1);
+    assertTrue(effects.contains(new SealEffect.Wake(GRACE)));
+    wake(GRACE - 1);
     assertNothingProposed();
-    wake(SealCoordinator.GRACE_NANOS);
+    wake(GRACE);
     assertProposed(at(7), 1, 2);
   }
 
@@ -221,7 +222,7 @@ class SealCoordinatorTest {
       effects.addAll(coordinator.unanswered(store(2)));
       effects.addAll(coordinator.unanswered(store(3)));
     }
-    wake(SealCoordinator.GRACE_NANOS);
+    wake(GRACE);
     assertProposed(at(4), 1);
   }
 
@@ -310,7 +311,7 @@ class SealCoordinatorTest {
 
   @Test
   void aChunkWithOneReplicaIsSealedByItsOneAnswer() {
-    SealCoordinator single = new SealCoordinator(new ChunkId(1), List.of(replica(1)), false);
+    SealCoordinator single = new SealCoordinator(new ChunkId(1), List.of(replica(1)), false, GRACE);
     assertEquals(
         List.of(new SealEffect.Propose(at(3), List.of(store(1)))),
         single.fenced(store(1), fenced(1, 3, 3), 0));

@@ -12,6 +12,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.log.NodeId;
@@ -72,6 +73,7 @@ public final class MasterCluster {
           "host3:9640");
 
   private final MaintenanceSettings maintenance;
+  private final VoteTimeouts votes;
 
   public MasterCluster() {
     this(MAINTENANCE);
@@ -82,6 +84,11 @@ public final class MasterCluster {
   }
 
   MasterCluster(MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters) {
+    this(maintenance, oldMasters, VoteTimeouts.DEFAULT);
+  }
+
+  MasterCluster(MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters, VoteTimeouts votes) {
+    this.votes = votes;
     this.maintenance = maintenance;
     this.levels = new HashMap<>(oldMasters);
     for (int i = 1; i <= 3; i++) {
@@ -105,6 +112,7 @@ public final class MasterCluster {
             DEFAULTS,
             LEASE_MILLIS,
             1_000,
+            votes,
             maintenance,
             NodeSettings.QUEUED_CHANGES_MAX,
             "rack of " + member.id()),

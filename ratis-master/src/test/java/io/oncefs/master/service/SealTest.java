@@ -15,6 +15,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
@@ -28,6 +29,7 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.cluster.AdminState;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -199,6 +201,22 @@ class SealTest {
     SealDecided decided = decided(cluster.seal(tail, SealReason.PRIMARY_UNREACHABLE, true));
     assertEquals(2, decided.nextTail().description().replicas().size());
     assertFalse(stores(decided.nextTail()).contains(stopped));
+  }
+
+  @Test
+  void aLongVoteTimeoutMakesASealWaitForTheLastReplica() {
+    MasterCluster patient =
+        new MasterCluster(MasterCluster.MAINTENANCE, Map.of(), new VoteTimeouts(12_000_000_000L));
+    for (int number = 1; number <= 3; number++) {
+      patient.startServer(number, 1);
+    }
+    ChunkInfo tail = patient.tailAt("/f", 7);
+    patient.servers.silence(tail.description().replicas().get(2).store());
+    MasterCluster.Pending pending = patient.seal(tail, SealReason.REQUESTED, false);
+    patient.advance(2_000);
+    assertFalse(pending.isDone());
+    patient.advance(1_500);
+    assertFalse(patient.describe(tail).isOpen());
   }
 
   @Test

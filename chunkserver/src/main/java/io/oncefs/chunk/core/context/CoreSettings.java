@@ -3,15 +3,14 @@ package io.oncefs.chunk.core.context;
 import static io.oncefs.common.Checks.argument;
 
 import io.oncefs.chunk.core.writers.WriterExpiry;
+import io.oncefs.common.config.VoteTimeouts;
 
 /**
  * The timeouts and limits of a primary.
  *
  * @param pipelineDepth how many batches of one chunk may be in flight
  * @param commitNoticeNanos the delay before a commit is announced, if no prepare has carried it
- * @param silenceMinNanos the lower bound of the vote timeout
- * @param silenceMaxNanos the upper bound of the vote timeout
- * @param startNanos the time allowed for committing batch 0, and for looking up an unknown chunk
+ * @param votes the bounds of the vote timeout
  * @param sealWaitNanos how long requests are held while a seal is being decided
  * @param retireNanos how long after the seal the primary keeps the writer table, and the other
  *     replicas its age
@@ -22,9 +21,7 @@ import io.oncefs.chunk.core.writers.WriterExpiry;
 public record CoreSettings(
     int pipelineDepth,
     long commitNoticeNanos,
-    long silenceMinNanos,
-    long silenceMaxNanos,
-    long startNanos,
+    VoteTimeouts votes,
     long sealWaitNanos,
     long retireNanos,
     WriterExpiry writerExpiry,
@@ -36,9 +33,7 @@ public record CoreSettings(
       new CoreSettings(
           4,
           3 * MILLISECOND,
-          200 * MILLISECOND,
-          2_000 * MILLISECOND,
-          2_000 * MILLISECOND,
+          VoteTimeouts.DEFAULT,
           2_000 * MILLISECOND,
           10_000 * MILLISECOND,
           WriterExpiry.DEFAULT,
@@ -48,20 +43,31 @@ public record CoreSettings(
   public CoreSettings {
     argument(pipelineDepth >= 1, "the pipeline depth must be at least 1");
     argument(
-        0 < silenceMinNanos && silenceMinNanos <= silenceMaxNanos,
-        "the minimum vote timeout must not exceed the maximum");
-    argument(
-        commitNoticeNanos > 0 && startNanos > 0 && sealWaitNanos > 0 && retireNanos > 0,
-        "durations are positive");
+        commitNoticeNanos > 0 && sealWaitNanos > 0 && retireNanos > 0, "durations are positive");
+  }
+
+  /** Returns the time allowed for committing batch 0, and for looking up an unknown chunk. */
+  public long startNanos() {
+    return votes.maxNanos();
+  }
+
+  public CoreSettings withVotes(VoteTimeouts timeouts) {
+    return new CoreSettings(
+        pipelineDepth,
+        commitNoticeNanos,
+        timeouts,
+        sealWaitNanos,
+        retireNanos,
+        writerExpiry,
+        tables,
+        directWrites);
   }
 
   public CoreSettings withPipelineDepth(int depth) {
     return new CoreSettings(
         depth,
         commitNoticeNanos,
-        silenceMinNanos,
-        silenceMaxNanos,
-        startNanos,
+        votes,
         sealWaitNanos,
         retireNanos,
         writerExpiry,
@@ -73,9 +79,7 @@ public record CoreSettings(
     return new CoreSettings(
         pipelineDepth,
         nanos,
-        silenceMinNanos,
-        silenceMaxNanos,
-        startNanos,
+        votes,
         sealWaitNanos,
         retireNanos,
         writerExpiry,
@@ -87,9 +91,7 @@ public record CoreSettings(
     return new CoreSettings(
         pipelineDepth,
         commitNoticeNanos,
-        silenceMinNanos,
-        silenceMaxNanos,
-        startNanos,
+        votes,
         sealWaitNanos,
         retireNanos,
         writerExpiry,
@@ -101,9 +103,7 @@ public record CoreSettings(
     return new CoreSettings(
         pipelineDepth,
         commitNoticeNanos,
-        silenceMinNanos,
-        silenceMaxNanos,
-        startNanos,
+        votes,
         sealWaitNanos,
         retireNanos,
         expiry,
@@ -115,9 +115,7 @@ public record CoreSettings(
     return new CoreSettings(
         pipelineDepth,
         commitNoticeNanos,
-        silenceMinNanos,
-        silenceMaxNanos,
-        startNanos,
+        votes,
         sealWaitNanos,
         retireNanos,
         writerExpiry,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a primary's prepares and commit notices to the replicas. */
 final class PrepareSender {
-  private static final long PREPARE_TIMEOUT_NANOS = 10_000_000_000L;
+  private static final long PREPARE_TIMEOUT_NANOS_MIN = 10_000_000_000L;
 
   /**
    * Limits the bytes in flight beyond the pipeline depth. Replicas keep them in memory until they
@@ -124,7 +124,7 @@ final class PrepareSender {
       int replica, ChunkRequest request, AwaitedReply awaited, Effects effects) {
     effects.add(
         new Effect.Send(
-            chunk.replicas().get(replica).destination(), request, PREPARE_TIMEOUT_NANOS, awaited));
+            chunk.replicas().get(replica).destination(), request, Math.max(PREPARE_TIMEOUT_NANOS_MIN, settings.votes().maxNanos()), awaited));
   }
 
   /** Notes that this replica could not accept batch 0 yet. */

@@ -259,12 +259,12 @@ public final class Primary {
     }
     if (directWrites.isGranted()) {
       // A silent writer is not the fault of any replica.
-      if (directWrites.isOverdue(now, votes.timeoutNanos(), settings.silenceMaxNanos())) {
+      if (directWrites.isOverdue(now, votes.timeoutNanos(), settings.votes().maxNanos())) {
         requestSeal(SealReason.REQUESTED, effects);
       }
     } else if (votes.isOverdue(now)) {
       requestSeal(SealReason.REPLICA_SILENT, effects);
-    } else if (rounds.isOverdue(now, settings.silenceMaxNanos())) {
+    } else if (rounds.isOverdue(now, settings.votes().maxNanos())) {
       requestSeal(SealReason.REQUESTED, effects);
     }
   }

@@ -4,6 +4,7 @@ import io.oncefs.chunk.core.context.ServerContext;
 import io.oncefs.chunk.core.effect.AwaitedReply;
 import io.oncefs.chunk.core.replica.Replica;
 import io.oncefs.common.Position;
+import io.oncefs.common.config.VoteTimeouts;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +55,9 @@ final class VoteCollector {
     return timeoutNanos() / 4;
   }
 
-  /** Whether votes are fast enough for direct writes, whose writer uses a fixed vote timeout. */
+  /** Whether votes are fast enough for direct writes, whose writer uses the default timeout. */
   boolean isQuick() {
-    return timeout.nanos(0) <= context.settings().silenceMinNanos();
+    return timeout.nanos(0) <= VoteTimeouts.DEFAULT.minNanos();
   }
 
   /** Returns the current vote timeout. */

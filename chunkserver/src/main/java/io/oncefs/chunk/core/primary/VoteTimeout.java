@@ -17,8 +17,8 @@ final class VoteTimeout {
   private long recentNanos;
 
   VoteTimeout(CoreSettings settings) {
-    this.minNanos = settings.silenceMinNanos();
-    this.maxNanos = settings.silenceMaxNanos();
+    this.minNanos = settings.votes().minNanos();
+    this.maxNanos = settings.votes().maxNanos();
   }
 
   void recordLatency(long nanos) {

@@ -14,11 +14,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.core.CoreFixture;
 import io.oncefs.chunk.core.CoreFixture.Call;
+import io.oncefs.chunk.core.context.CoreSettings;
 import io.oncefs.chunk.core.context.DirectWriteSettings;
 import io.oncefs.chunk.core.effect.ChunkTimer;
 import io.oncefs.common.Position;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkReply.Appended;
 import io.oncefs.protocol.ChunkReply.CommittedTo;
@@ -45,7 +47,7 @@ class DirectWritesTest {
   private static final WriterId LONE_WRITER = random(1);
   private static final int APPENDS = DirectWriteSettings.DEFAULT.afterAppends() + 1;
 
-  private final CoreFixture fixture = CoreFixture.leading();
+  private CoreFixture fixture = CoreFixture.leading();
   private Position at = Position.ZERO;
   private long lastSequence;
 
@@ -97,6 +99,15 @@ class DirectWritesTest {
     return assertInstanceOf(
             SealChunk.class, fixture.masterRequests.get(fixture.masterRequests.size() - 1))
         .reason();
+  }
+
+  /** The writer would give up on a replica after the default timeout. */
+  @Test
+  void aLongerVoteTimeoutGrantsNoTurn() {
+    fixture = CoreFixture.leading(CoreSettings.DEFAULT.withVotes(new VoteTimeouts(201_000_000)));
+    for (int i = 0; i < 2 * APPENDS; i++) {
+      assertNull(appendAndCommit(true).turn());
+    }
   }
 
   @Test

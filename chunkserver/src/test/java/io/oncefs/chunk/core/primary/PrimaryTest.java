@@ -10,6 +10,7 @@ import static io.oncefs.chunk.core.CoreFixture.chunkLedBy;
 import static io.oncefs.chunk.core.CoreFixture.random;
 import static io.oncefs.chunk.core.CoreFixture.record;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -36,6 +37,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
@@ -650,6 +652,20 @@ class PrimaryTest {
     fixture.advance(150).timer(ChunkTimer.VOTE_CHECK);
     assertTrue(fixture.masterRequests.isEmpty());
     fixture.advance(100).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(SealReason.REPLICA_SILENT, lastSealRequest().reason());
+  }
+
+  @Test
+  void waitsForAVoteAsLongAsTheSettingSays() {
+    fixture = CoreFixture.leading(CoreSettings.DEFAULT.withVotes(new VoteTimeouts(15_000_000_000L)));
+    fixture.ask(append(random(1), 0, record(1, "abc")));
+    fixture.drain();
+    assertFalse(fixture.sent.isEmpty());
+    fixture.sent.forEach(each -> assertEquals(30_000_000_000L, each.timeoutNanos()));
+    fixture.durable().votes(SECOND);
+    fixture.advance(14_900).timer(ChunkTimer.VOTE_CHECK);
+    assertTrue(fixture.masterRequests.isEmpty());
+    fixture.advance(200).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REPLICA_SILENT, lastSealRequest().reason());
   }
 

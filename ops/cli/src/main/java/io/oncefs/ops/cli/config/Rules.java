@@ -10,6 +10,7 @@ import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.Rule;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.common.config.Validated;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.security.SecuritySettings;
 import io.oncefs.ops.archive.ArchiveConfig;
 import io.oncefs.ops.config.DaemonSettings;
@@ -44,6 +45,7 @@ final class Rules {
     rules.putAll(SecuritySettings.RULES);
     rules.putAll(DaemonSettings.RULES);
     rules.putAll(GatewaySettings.RULES);
+    rules.put(VoteTimeouts.KEY, VoteTimeouts.RULE);
     Rule path = Rule.path();
     Rule count = Rule.number(1, Integer.MAX_VALUE);
     Rule mebibyteOrMore = Rule.size(1 << 20, Long.MAX_VALUE);

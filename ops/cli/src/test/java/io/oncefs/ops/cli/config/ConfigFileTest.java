@@ -107,6 +107,7 @@ class ConfigFileTest {
             "oncefs.chunkserver.address = nowhere",
             "oncefs.chunkserver.rack = null",
             "oncefs.master.lease = 10",
+            "oncefs.vote-timeout = 5",
             "oncefs.master.election-timeout-min = 2s",
             "oncefs.master.defaults.replication = 1",
             "oncefs.cluster = mine");

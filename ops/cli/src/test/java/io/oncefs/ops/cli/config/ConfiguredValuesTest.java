@@ -75,6 +75,8 @@ class ConfiguredValuesTest {
             "3MiB",
             3L << 20,
             it -> it.node().copies().bytesPerSecond()),
+        chunkserver(
+            "oncefs.vote-timeout", "3s", 3_000_000_000L, it -> it.node().core().votes().minNanos()),
         chunkserver("oncefs.chunkserver.pipeline", "7", 7, it -> it.node().core().pipelineDepth()),
         chunkserver(
             "oncefs.chunkserver.queue-bytes",
@@ -123,6 +125,7 @@ class ConfiguredValuesTest {
             "7s",
             7_000L,
             all -> all.daemon().archive().intervalMillis()),
+        master("oncefs.vote-timeout", "3s", 6_000_000_000L, it -> it.votes().maxNanos()),
         master("oncefs.master.bind", "0.0.0.0", "0.0.0.0", MasterConfig::bindHost),
         master("oncefs.master.census", "7m", 420_000L, it -> it.maintenance().censusMillis()),
         master("oncefs.master.copies-per-server", "7", 7, it -> it.maintenance().copiesPerServer()),

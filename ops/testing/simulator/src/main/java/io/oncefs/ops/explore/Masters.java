@@ -5,6 +5,7 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
@@ -168,7 +169,7 @@ final class Masters implements Part {
 
   private void conclude(int from, List<Output> outputs) {
     proposals++;
-    SealCoordinator coordinator = new SealCoordinator(chunk, replicas, /* restored= */ false);
+    SealCoordinator coordinator = new SealCoordinator(chunk, replicas, /* restored= */ false, VoteTimeouts.DEFAULT.sealGraceNanos());
     List<SealEffect> effects = new ArrayList<>(coordinator.begin());
     for (Map.Entry<Integer, Fenced> each : answers.entrySet()) {
       if ((from & 1 << each.getKey()) != 0) {

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import io.oncefs.common.CopySlots;
+import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.archive.ArchiveStatus;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.context.MasterMetrics;
@@ -106,6 +107,7 @@ public final class SimMaster extends SimNode {
             DEFAULTS,
             10_000,
             1_000,
+            VoteTimeouts.DEFAULT,
             new MaintenanceSettings(
                 3_000,
                 LOCK_GRACE_MILLIS,

@@ -64,6 +64,7 @@ final class RatisProperties {
     RatisProperties result = new RatisProperties();
     result.storage(raftDirectory);
     result.timing(config.timing());
+    result.firstElection(config);
     result.reads(config.timing());
     result.log(config.sizes(), config.snapshots());
     result.snapshots(config.snapshots());
@@ -81,8 +82,6 @@ final class RatisProperties {
   private void timing(RaftTiming timing) {
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(timing.electionMin()));
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(timing.electionMax()));
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, time(timing.electionMin()));
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(timing.electionMax()));
     RaftServerConfigKeys.Rpc.setRequestTimeout(properties, time(timing.request()));
     // A leader throttles its retries only for a follower that it considers slow. Otherwise one that
     // is down keeps a core busy.
@@ -99,6 +98,15 @@ final class RatisProperties {
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, time(timing.electionMax()));
     RaftServerConfigKeys.setCloseThreshold(properties, time(CLOSE_THRESHOLD));
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(RETRY_CACHE));
+  }
+
+  /** A lone master has no leader to wait for, so long election timeouts must not delay its start. */
+  private void firstElection(RatisConfig config) {
+    RaftTiming standard = RaftTiming.server();
+    boolean isLong = config.timing().electionMin().compareTo(standard.electionMin()) > 0;
+    RaftTiming timing = isLong && config.quorum().members().size() == 1 ? standard : config.timing();
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, time(timing.electionMin()));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(timing.electionMax()));
   }
 
   private void reads(RaftTiming timing) {

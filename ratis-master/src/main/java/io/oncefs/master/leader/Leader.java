@@ -400,6 +400,12 @@ public final class Leader implements SealContext {
     return counted == null ? OpenChunkMonitor.Tally.NONE : counted;
   }
 
+  /** Returns how many chunkservers have not listed their replicas to this leader since they started. */
+  public int unlistedServers() {
+    SearchResult servers = reconciler.unlisted();
+    return servers.unasked().size() + servers.silent().size();
+  }
+
   /** Whether this leader has counted the chunks once. Until then its counts show no problems. */
   public boolean hasCounted() {
     return proposer.isLeader()

@@ -465,6 +465,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
         leader.hasCounted(),
         leader.repairs(),
         leader.openChunks().underReplicated(),
+        proposer.isLeader() ? leader.unlistedServers() : 0,
         views.read(this::transactions),
         views.read(Counters::level),
         proposer.isLeader() ? leader.tiering().status() : MasterReply.Tiers.NONE,

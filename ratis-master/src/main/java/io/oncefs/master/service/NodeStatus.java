@@ -20,6 +20,7 @@ import java.util.List;
  *     repair} and {@code shortTails} are zeros
  * @param repair the state of the sealed chunks; only a leader knows it
  * @param shortTails open chunks with fewer replicas than they could have; only a leader knows them
+ * @param unlistedServers the chunkservers whose replicas the leader has yet to list
  */
 public record NodeStatus(
     NodeSettings settings,
@@ -30,6 +31,7 @@ public record NodeStatus(
     boolean counted,
     RepairSummary repair,
     long shortTails,
+    int unlistedServers,
     TransactionSummary transactions,
     FeatureLevel featureLevel,
     MasterReply.Tiers tiers,

@@ -82,6 +82,7 @@ final class StatusGauges {
     gauge(metrics, status, "deleted-trees", each -> each.counts().deletedTrees());
     gauge(metrics, status, "garbage-copies", each -> each.counts().garbageCopies());
     gauge(metrics, status, "requests-remembered", each -> each.counts().requests());
+    counted(metrics, status, "chunkservers-unlisted", NodeStatus::unlistedServers);
     gauge(metrics, status, "chunkservers{state=live}", StatusGauges::live);
     gauge(
         metrics, status, "chunkservers{state=silent}", each -> each.servers().size() - live(each));

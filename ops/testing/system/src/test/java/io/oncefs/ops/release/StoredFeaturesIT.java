@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +40,9 @@ class StoredFeaturesIT {
   private static final String S3 = "http://127.0.0.1:24662/";
   private static final String STREAM = "http://127.0.0.1:24663/streams/orders";
   private static final String CURL = "curl -sS --fail-with-body --noproxy '*' ";
+  private static final String METRICS = "http://127.0.0.1:24642/metrics";
+  private static final Predicate<String> ALL_LISTED =
+      Pattern.compile("oncefs_master_chunkservers_unlisted(\\{.*})? 0(\\.0)?").asMatchPredicate();
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   @AutoClose private Installation installed;
@@ -111,8 +116,9 @@ class StoredFeaturesIT {
       assertEquals(2, installed.inProcess("metadata confirm").exit());
       assertEquals(5, installed.inProcess("metadata confirm --yes").exit());
       // A listing of replicas after the raise would start a salvage, which waits for the tier.
-      // Nothing shows the end of the first listings, which takes about a second.
-      await().pollDelay(Duration.ofSeconds(15)).atMost(PATIENCE).until(() -> true);
+      await()
+          .atMost(PATIENCE)
+          .until(() -> installed.shell(CURL + METRICS).out().lines().anyMatch(ALL_LISTED));
       installed
           .shell("oncefs feature-level raise; oncefs metadata confirm --yes --discard-lost")
           .ok();

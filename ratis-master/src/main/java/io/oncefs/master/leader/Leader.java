@@ -400,7 +400,9 @@ public final class Leader implements SealContext {
     return counted == null ? OpenChunkMonitor.Tally.NONE : counted;
   }
 
-  /** Returns how many chunkservers have not listed their replicas to this leader since they started. */
+  /**
+   * Returns how many chunkservers have not listed their replicas to this leader since they started.
+   */
   public int unlistedServers() {
     SearchResult servers = reconciler.unlisted();
     return servers.unasked().size() + servers.silent().size();

@@ -100,11 +100,14 @@ final class RatisProperties {
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(RETRY_CACHE));
   }
 
-  /** A lone master has no leader to wait for, so long election timeouts must not delay its start. */
+  /**
+   * A lone master has no leader to wait for, so long election timeouts must not delay its start.
+   */
   private void firstElection(RatisConfig config) {
     RaftTiming standard = RaftTiming.server();
     boolean isLong = config.timing().electionMin().compareTo(standard.electionMin()) > 0;
-    RaftTiming timing = isLong && config.quorum().members().size() == 1 ? standard : config.timing();
+    RaftTiming timing =
+        isLong && config.quorum().members().size() == 1 ? standard : config.timing();
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, time(timing.electionMin()));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(timing.electionMax()));
   }

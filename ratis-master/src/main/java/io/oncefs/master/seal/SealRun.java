@@ -74,7 +74,8 @@ final class SealRun {
     this.startNanos = startNanos;
     this.sealer = sealer;
     this.coordinator =
-        new SealCoordinator(row.id(), row.replicas(), sealer.context().isRestored(row.id()), sealer.graceNanos());
+        new SealCoordinator(
+            row.id(), row.replicas(), sealer.context().isRestored(row.id()), sealer.graceNanos());
     if (sealer.context().isSalvaging()) {
       coordinator.expectSuccessor();
     }

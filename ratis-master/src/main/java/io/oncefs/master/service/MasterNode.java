@@ -179,7 +179,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
             replies);
     RoundCoordinator rounds =
         new RoundCoordinator(
-            new Round.Context(proposer, loop, views, leader, calls, replies, settings.votes()), clock);
+            new Round.Context(proposer, loop, views, leader, calls, replies, settings.votes()),
+            clock);
     this.changes =
         new NamespaceChangeHandler(
             proposer,

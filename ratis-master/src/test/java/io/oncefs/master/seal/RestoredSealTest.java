@@ -23,7 +23,11 @@ class RestoredSealTest {
       new SearchResult(List.of(), List.of(), List.of(), false, null, null, false, List.of());
 
   private final SealCoordinator coordinator =
-      new SealCoordinator(new ChunkId(9), List.of(replica(1), replica(2), replica(3)), true, VoteTimeouts.DEFAULT.sealGraceNanos());
+      new SealCoordinator(
+          new ChunkId(9),
+          List.of(replica(1), replica(2), replica(3)),
+          true,
+          VoteTimeouts.DEFAULT.sealGraceNanos());
   private final List<SealEffect> effects = new ArrayList<>();
 
   @Test

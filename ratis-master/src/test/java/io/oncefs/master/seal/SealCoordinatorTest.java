@@ -25,7 +25,8 @@ class SealCoordinatorTest {
   private static final long AFTER_GRACE = GRACE + 1;
 
   private final SealCoordinator coordinator =
-      new SealCoordinator(new ChunkId(9), List.of(replica(1), replica(2), replica(3)), false, GRACE);
+      new SealCoordinator(
+          new ChunkId(9), List.of(replica(1), replica(2), replica(3)), false, GRACE);
   private final List<SealEffect> effects = new ArrayList<>();
 
   @Test

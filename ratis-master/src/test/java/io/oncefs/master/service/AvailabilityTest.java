@@ -49,12 +49,15 @@ class AvailabilityTest {
   /** A zero from another master would clear the alert that the last leader raised. */
   @Test
   void aChunkserverCountsAsUnlistedUntilItHasListedItsReplicas() {
-    cluster.servers.silence(MasterCluster.store(2));
+    for (int i = 1; i <= 3; i++) {
+      cluster.servers.empty(store(i));
+    }
+    cluster.servers.silence(store(2));
     cluster.lead(2);
     cluster.advance(MasterCluster.LEASE_MILLIS + 5_000);
     assertEquals(1L, gauge(2, "chunkservers-unlisted"));
 
-    cluster.servers.revive(MasterCluster.store(2));
+    cluster.servers.revive(store(2));
     cluster.advance(15_000);
     assertEquals(0L, gauge(2, "chunkservers-unlisted"));
   }

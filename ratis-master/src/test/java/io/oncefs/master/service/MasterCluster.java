@@ -87,7 +87,8 @@ public final class MasterCluster {
     this(maintenance, oldMasters, VoteTimeouts.DEFAULT);
   }
 
-  MasterCluster(MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters, VoteTimeouts votes) {
+  MasterCluster(
+      MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters, VoteTimeouts votes) {
     this.votes = votes;
     this.maintenance = maintenance;
     this.levels = new HashMap<>(oldMasters);

@@ -124,7 +124,10 @@ final class PrepareSender {
       int replica, ChunkRequest request, AwaitedReply awaited, Effects effects) {
     effects.add(
         new Effect.Send(
-            chunk.replicas().get(replica).destination(), request, Math.max(PREPARE_TIMEOUT_NANOS_MIN, settings.votes().maxNanos()), awaited));
+            chunk.replicas().get(replica).destination(),
+            request,
+            Math.max(PREPARE_TIMEOUT_NANOS_MIN, settings.votes().maxNanos()),
+            awaited));
   }
 
   /** Notes that this replica could not accept batch 0 yet. */

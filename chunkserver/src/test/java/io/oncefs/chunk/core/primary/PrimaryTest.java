@@ -657,7 +657,8 @@ class PrimaryTest {
 
   @Test
   void waitsForAVoteAsLongAsTheSettingSays() {
-    fixture = CoreFixture.leading(CoreSettings.DEFAULT.withVotes(new VoteTimeouts(15_000_000_000L)));
+    fixture =
+        CoreFixture.leading(CoreSettings.DEFAULT.withVotes(new VoteTimeouts(15_000_000_000L)));
     fixture.ask(append(random(1), 0, record(1, "abc")));
     fixture.drain();
     assertFalse(fixture.sent.isEmpty());

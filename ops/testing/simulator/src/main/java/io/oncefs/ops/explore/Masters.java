@@ -169,7 +169,9 @@ final class Masters implements Part {
 
   private void conclude(int from, List<Output> outputs) {
     proposals++;
-    SealCoordinator coordinator = new SealCoordinator(chunk, replicas, /* restored= */ false, VoteTimeouts.DEFAULT.sealGraceNanos());
+    SealCoordinator coordinator =
+        new SealCoordinator(
+            chunk, replicas, /* restored= */ false, VoteTimeouts.DEFAULT.sealGraceNanos());
     List<SealEffect> effects = new ArrayList<>(coordinator.begin());
     for (Map.Entry<Integer, Fenced> each : answers.entrySet()) {
       if ((from & 1 << each.getKey()) != 0) {

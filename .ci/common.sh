@@ -2,6 +2,7 @@
 # Shared by run and full: the stages, their times, and the programs that the tests need.
 
 # The commits of the releases, the oldest first.
+# shellcheck disable=SC2034 # Only .ci/full uses it.
 releases=(09ea0a7b 56713a07 85726de1 33dcb75e 6eb7c90d 7f2af8dd)
 
 status=0
@@ -78,3 +79,15 @@ install_javascript() {
     (cd "$prefix" && npm ci --engine-strict --ignore-scripts --no-audit --no-fund --loglevel=error) &&
     cp "$sources/package-lock.json" "$prefix/installed.json"
 }
+
+# Unpacks Debian's syslog-ng into the cache. Installing it would replace the machine's log daemon, and start a service.
+unpack_syslog_ng() (
+  local each libraries prefix=${XDG_CACHE_HOME:-$HOME/.cache}/oncefs/syslog-ng packages=(syslog-ng-core syslog-ng-mod-http)
+  LD_LIBRARY_PATH=$prefix/usr/lib/syslog-ng "$prefix/usr/sbin/syslog-ng" --version >/dev/null 2>&1 && return
+  apt-get update -qq && rm -rf "$prefix" "$prefix.new" && mkdir -p "$prefix.new" && cd "$prefix.new" || return 1
+  mapfile -t libraries < <(LC_ALL=C apt-cache depends "${packages[@]}" | awk '$1 == "Depends:" && $2 ~ /^lib/ { print $2 }')
+  apt-get install -y -qq --no-install-recommends --no-upgrade "${libraries[@]}" >/dev/null &&
+    apt-get download -qq "${packages[@]}" || return 1
+  for each in ./*.deb; do dpkg-deb -x "$each" . || return 1; done
+  mv "$prefix.new" "$prefix"
+)

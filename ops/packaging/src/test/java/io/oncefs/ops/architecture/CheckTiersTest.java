@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,7 +79,7 @@ class CheckTiersTest {
     "ops/testing/interop/flink, FileSinkTest",
     "ops/testing/interop/readers, EveryReaderTest"
   })
-  void continuousIntegrationRuns(String module, String test) throws IOException {
+  void aStageOfLongTestsRuns(String module, String test) throws IOException {
     assertEquals(
         List.of(),
         exclusions(source(module, test)).stream().filter(each -> !each.equals(LONG)).toList());
@@ -106,53 +105,17 @@ class CheckTiersTest {
   }
 
   @Test
-  void theDataOfTheReleasesIsNeverDeferred() throws IOException {
+  void everyCommitOpensTheDataOfTheReleases() throws IOException {
     for (String each : storedDataTests()) {
       assertEquals(List.of(LONG, FIXED), exclusions(each));
     }
   }
 
-  /** RotationTest checks that the script runs what it lists. */
   @Test
-  void continuousIntegrationHasItsStages() throws IOException {
-    String script = read(".ci/checks.sh");
-    for (String each :
-        List.of(
-            "mvn -B \"$@\" -Doncefs.test.tools=true ",
-            "run_maven clean verify install:install -Plint,fixed,interop,peers ",
-            "upgrade-check \"${releases[-1]}\"")) {
-      assertTrue(script.contains(each), each);
-    }
-    List<String> checks =
-        new ArrayList<>(
-            List.of(
-                "modules",
-                "system-clients",
-                "system-security",
-                "system-others",
-                "release",
-                "upgrade",
-                "lost_masters",
-                "encryption",
-                "switchover",
-                "spark_source"));
-    IntStream.range(0, 5).forEach(each -> checks.add("mutant-" + each));
-    for (Path each : modules(ROOT.resolve("ops/testing/interop"))) {
-      if (Files.isDirectory(each.resolve("src/test"))) {
-        checks.add("interop-" + each.getFileName());
-      }
-    }
-    try (Stream<Path> tests =
-        Files.list(ROOT.resolve("ops/testing/system/src/test/java/io/oncefs/ops/procedures"))) {
-      for (Path each : tests.toList()) {
-        if (Files.readString(each).contains(LONG)) {
-          checks.add("procedures-" + each.getFileName().toString().replace("Test.java", ""));
-        }
-      }
-    }
-    for (String each : checks) {
-      assertTrue(script.contains(" " + each + ":"), "the rotation lacks " + each);
-    }
+  void everyCommitRunsTheLintersAndTheFixedTests() throws IOException {
+    assertTrue(
+        read(".ci/run")
+            .contains("mvn -B clean verify -Plint,fixed,interop,peers -Doncefs.test.tools=true\n"));
   }
 
   private static List<String> values(String pom, String element) {
@@ -216,14 +179,14 @@ class CheckTiersTest {
     assertTrue(read("ops/testing/system/pom.xml").contains("<goal>integration-test</goal>"));
   }
 
+  /** ScriptsTest checks the list of stages. */
   @Test
-  void theCampaignsHaveTheirStages() throws IOException {
+  void theCampaignsLeaveNothingOut() throws IOException {
     String script = read(".ci/full");
     for (String each :
         List.of(
-            "stages=(model launcher upgrade containers kubernetes tests procedures stores logs"
-                + " ageing interop s3 shipper peers \"${workloads[@]/#/seeds-}\")",
-            "do stages+=(\"mutants-$each\"); done",
+            "upgrade-check \"${releases[-1]}\"",
+            "mvn -B \"$@\" -Doncefs.test.tools=true",
             "mvn -B verify -Pfull -Dgroups=full -Doncefs.test.tools=true"
                 + " -Dsurefire.excludes='**/procedures/*';",
             "-Dgroups=full -Dtest='**/procedures/*Test' ",

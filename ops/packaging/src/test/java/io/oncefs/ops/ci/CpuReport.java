@@ -158,14 +158,13 @@ public final class CpuReport {
       String xml = Files.readString(each, ISO_8859_1);
       Account account =
           new Account(
-              property("surefire.reportNameSuffix", xml),
-              property("basedir", xml) + ":" + property("oncefs.test.process", xml));
+              "maven", property("basedir", xml) + ":" + property("oncefs.test.process", xml));
       if (ticksByMillis.containsKey(account)) {
         long from = chargedUntil.getOrDefault(account, 0L);
         long until = each.toFile().lastModified();
         chargedUntil.put(account, until);
         classes.merge(
-            find("TEST-([\\w.]+)", each.getFileName().toString()),
+            find("TEST-(.+)\\.xml", each.getFileName().toString()),
             sum(ticksByMillis.get(account).subMap(from, until)),
             Long::sum);
       }

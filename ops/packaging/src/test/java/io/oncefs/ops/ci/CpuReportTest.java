@@ -22,12 +22,11 @@ class CpuReportTest {
     Path reports = Files.createDirectories(project.resolve("module/target/surefire-reports"));
     String xml =
         """
-        <property name="surefire.reportNameSuffix" value="maven"/>
         <property name="basedir" value="%s"/>
         <property name="oncefs.test.process" value="1"/>
         """
             .formatted(project.resolve("module"));
-    Path file = Files.writeString(reports.resolve("TEST-" + testClass + "-maven.xml"), xml);
+    Path file = Files.writeString(reports.resolve("TEST-" + testClass + ".xml"), xml);
     Files.setLastModifiedTime(file, FileTime.fromMillis(millis));
   }
 

@@ -25,7 +25,6 @@ record TestSource(Set<String> words, List<Set<String>> statements) {
   /** The scripts that CI runs as tests. The other scripts are tools, or part of the product. */
   private static final List<String> SCRIPTS =
       List.of(
-          ".ci/checks.sh",
           ".ci/full",
           "ops/bench/compare",
           "ops/testing/compat/upgrade-check",

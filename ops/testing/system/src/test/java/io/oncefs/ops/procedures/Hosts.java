@@ -111,7 +111,7 @@ final class Hosts implements AutoCloseable {
     return Block.ROOT.resolve(quick ? "ops/target/quick/dist" : "ops/target/dist");
   }
 
-  /** Returns a directory into which .ci/run has installed a program. */
+  /** Returns a directory into which .ci/full has installed a program. */
   static Path installed(String name) {
     String cache =
         System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");

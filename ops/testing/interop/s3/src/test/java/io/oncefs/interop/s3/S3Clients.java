@@ -51,7 +51,7 @@ final class S3Clients {
   /** Prepares the clients, without a key. */
   S3Clients(Path work) {
     assertTrue(
-        Files.isDirectory(INSTALLED), "the S3 clients are not in " + INSTALLED + "; see .ci/run");
+        Files.isDirectory(INSTALLED), "the S3 clients are not in " + INSTALLED + "; see .ci/full");
     this.work = work;
     environment.put(
         "PATH", INSTALLED.resolve("bin") + ":" + JAVASCRIPT.resolve("bin") + ":/usr/bin:/bin");

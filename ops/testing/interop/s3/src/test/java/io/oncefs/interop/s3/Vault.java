@@ -51,7 +51,7 @@ final class Vault implements AutoCloseable {
     return directory.resolve("vault-ca.pem");
   }
 
-  /** Takes the program from the PATH, or from where .ci/run installs it. */
+  /** Takes the program from the PATH, or from where .ci/full installs it. */
   private ProcessBuilder command(String... arguments) {
     ProcessBuilder command =
         new ProcessBuilder(

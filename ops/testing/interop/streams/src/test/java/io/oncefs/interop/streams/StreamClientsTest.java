@@ -58,7 +58,7 @@ class StreamClientsTest {
   @BeforeAll
   static void start() throws Exception {
     assertTrue(
-        Files.isDirectory(JAVASCRIPT), "the suite is not in " + JAVASCRIPT + "; see .ci/run");
+        Files.isDirectory(JAVASCRIPT), "the suite is not in " + JAVASCRIPT + "; see .ci/full");
     cluster = LiveCluster.startSmall(false);
     fs = cluster.client();
     endpoint =

@@ -24,8 +24,7 @@ final class SyslogNg implements AutoCloseable {
 
   /** Starts it with a configuration that uses the source {@code s_src}. */
   SyslogNg(Path directory, String configuration) throws IOException {
-    assertTrue(
-        Files.isDirectory(UNPACKED), "syslog-ng is not in " + UNPACKED + "; see .ci/checks.sh");
+    assertTrue(Files.isDirectory(UNPACKED), "syslog-ng is not in " + UNPACKED + "; see .ci/full");
     Path libraries = UNPACKED.resolve("lib/syslog-ng");
     Path modules;
     try (Stream<Path> files = Files.walk(libraries)) {

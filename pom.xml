@@ -106,9 +106,11 @@
     <!-- JUnit tags that do not run. The profiles "fixed", "long" and "full" change it. -->
     <excludedGroups>long,full</excludedGroups>
 
-    <!-- Keeps the tests from using the developer's own cluster. -->
-    <surefire.excludedEnvironmentVariables>ONCEFS_CONFIG,ONCEFS_CLUSTER,ONCEFS_MASTERS,ONCEFS_TLS_DIR,ONCEFS_LAUNCHER,XDG_DATA_HOME</surefire.excludedEnvironmentVariables>
-    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
+    <!-- The clusters of tests outlast the pauses of a busy machine. A test of a timeout sets its own. -->
+    <test.vote-timeout>10s</test.vote-timeout>
+    <test.client-timeout>20s</test.client-timeout>
+    <test.election-timeout-min>5s</test.election-timeout-min>
+    <test.election-timeout-max>8s</test.election-timeout-max>
     <!-- Heap of a test process; a module that starts whole clusters raises it. -->
     <test.heap>1g</test.heap>
     <!-- Most tests are too short to gain from the optimizing compiler. So is Maven itself (.mvn/jvm.config). -->
@@ -644,6 +646,29 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Hides the developer's clusters, settings and credentials from the tests. Surefire accepts only exact names. -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>hide-variables</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="awk" outputproperty="hidden.variables" failonerror="true">
+                  <arg value='BEGIN { for (name in ENVIRON) if (name ~ /^(AWS|ONCEFS|VAULT)_/) printf "%s,", name }'/>
+                </exec>
+                <property name="surefire.excludedEnvironmentVariables" value="${hidden.variables}XDG_DATA_HOME"/>
+                <property name="failsafe.excludedEnvironmentVariables" value="${hidden.variables}XDG_DATA_HOME"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Replaces ${revision} in the POMs that are installed. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
@@ -667,7 +692,7 @@
 
   <profiles>
     <profile>
-      <!-- Adds the long tests that .ci/run never defers. -->
+      <!-- Adds the long tests that .ci/run includes. -->
       <id>fixed</id>
       <properties>
         <excludedGroups>full,long&amp;!fixed</excludedGroups>

@@ -103,7 +103,8 @@
   <!-- Runs a small cluster and the common commands in one JVM. If that fails, commands only start more slowly. -->
   <target name="class-list">
     <java classname="io.oncefs.ops.cli.Main" classpath="${dist}/lib/oncefs-ops.jar" fork="true" timeout="120000"
-          output="${project.build.directory}/class-list.log">
+          output="${project.build.directory}/class-list.log" newenvironment="true">
+      <env key="LC_ALL" value="C.UTF-8"/>
       <jvmarg line="-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
       <jvmarg line="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"/>
       <jvmarg value="-Djava.library.path=${dist}/native"/>

@@ -46,7 +46,19 @@
             <!-- Maven's JVM runs the cluster, because that of the tests may be too old. -->
             <oncefs.test.java>${java.home}</oncefs.test.java>
             <oncefs.test.version>${project.version}</oncefs.test.version>
+            <oncefs.vote-timeout>${test.vote-timeout}</oncefs.vote-timeout>
+            <oncefs.master.election-timeout-min>${test.election-timeout-min}</oncefs.master.election-timeout-min>
+            <oncefs.master.election-timeout-max>${test.election-timeout-max}</oncefs.master.election-timeout-max>
+            <oncefs.client.append.silence>${test.client-timeout}</oncefs.client.append.silence>
+            <oncefs.client.read-timeout>${test.client-timeout}</oncefs.client.read-timeout>
           </systemPropertyVariables>
+          <environmentVariables>
+            <ONCEFS_VOTE_TIMEOUT>${test.vote-timeout}</ONCEFS_VOTE_TIMEOUT>
+            <ONCEFS_MASTER_ELECTION_TIMEOUT_MIN>${test.election-timeout-min}</ONCEFS_MASTER_ELECTION_TIMEOUT_MIN>
+            <ONCEFS_MASTER_ELECTION_TIMEOUT_MAX>${test.election-timeout-max}</ONCEFS_MASTER_ELECTION_TIMEOUT_MAX>
+            <ONCEFS_CLIENT_APPEND_SILENCE>${test.client-timeout}</ONCEFS_CLIENT_APPEND_SILENCE>
+            <ONCEFS_CLIENT_READ_TIMEOUT>${test.client-timeout}</ONCEFS_CLIENT_READ_TIMEOUT>
+          </environmentVariables>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.timeout.default = 30 m
@@ -60,7 +72,7 @@
 
   <profiles>
     <profile>
-      <!-- .ci/run has the other tests of these modules in its rotation. -->
+      <!-- .ci/full runs the other tests of these modules. -->
       <id>fixed</id>
       <properties>
         <groups>fixed</groups>

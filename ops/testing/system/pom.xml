@@ -107,7 +107,20 @@
           <environmentVariables>
             <!-- The processes that tests start are too short-lived to gain from the optimizing compiler. -->
             <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1 ${test.processes}</ONCEFS_JAVA_OPTS>
+            <!-- Commands and their servers read the variables. Other servers and clients in a test's JVM read the properties. -->
+            <ONCEFS_VOTE_TIMEOUT>${test.vote-timeout}</ONCEFS_VOTE_TIMEOUT>
+            <ONCEFS_MASTER_ELECTION_TIMEOUT_MIN>${test.election-timeout-min}</ONCEFS_MASTER_ELECTION_TIMEOUT_MIN>
+            <ONCEFS_MASTER_ELECTION_TIMEOUT_MAX>${test.election-timeout-max}</ONCEFS_MASTER_ELECTION_TIMEOUT_MAX>
+            <ONCEFS_CLIENT_APPEND_SILENCE>${test.client-timeout}</ONCEFS_CLIENT_APPEND_SILENCE>
+            <ONCEFS_CLIENT_READ_TIMEOUT>${test.client-timeout}</ONCEFS_CLIENT_READ_TIMEOUT>
           </environmentVariables>
+          <systemPropertyVariables>
+            <oncefs.vote-timeout>${test.vote-timeout}</oncefs.vote-timeout>
+            <oncefs.master.election-timeout-min>${test.election-timeout-min}</oncefs.master.election-timeout-min>
+            <oncefs.master.election-timeout-max>${test.election-timeout-max}</oncefs.master.election-timeout-max>
+            <oncefs.client.append.silence>${test.client-timeout}</oncefs.client.append.silence>
+            <oncefs.client.read-timeout>${test.client-timeout}</oncefs.client.read-timeout>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -197,9 +210,19 @@
           <environmentVariables>
             <!-- Tells CpuReport which test process has started a server. -->
             <TEST_FORK>${project.basedir}:${surefire.forkNumber}</TEST_FORK>
+            <ONCEFS_VOTE_TIMEOUT>${test.vote-timeout}</ONCEFS_VOTE_TIMEOUT>
+            <ONCEFS_MASTER_ELECTION_TIMEOUT_MIN>${test.election-timeout-min}</ONCEFS_MASTER_ELECTION_TIMEOUT_MIN>
+            <ONCEFS_MASTER_ELECTION_TIMEOUT_MAX>${test.election-timeout-max}</ONCEFS_MASTER_ELECTION_TIMEOUT_MAX>
+            <ONCEFS_CLIENT_APPEND_SILENCE>${test.client-timeout}</ONCEFS_CLIENT_APPEND_SILENCE>
+            <ONCEFS_CLIENT_READ_TIMEOUT>${test.client-timeout}</ONCEFS_CLIENT_READ_TIMEOUT>
           </environmentVariables>
           <systemPropertyVariables>
             <oncefs.test.version>${project.version}</oncefs.test.version>
+            <oncefs.vote-timeout>${test.vote-timeout}</oncefs.vote-timeout>
+            <oncefs.master.election-timeout-min>${test.election-timeout-min}</oncefs.master.election-timeout-min>
+            <oncefs.master.election-timeout-max>${test.election-timeout-max}</oncefs.master.election-timeout-max>
+            <oncefs.client.append.silence>${test.client-timeout}</oncefs.client.append.silence>
+            <oncefs.client.read-timeout>${test.client-timeout}</oncefs.client.read-timeout>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -19,7 +19,9 @@
         </not>
       </restrict>
     </pathconvert>
-    <java classname="io.oncefs.ops.cli.Main" classpath="${jars}" fork="true" timeout="300000" output="${home}/rehearsal.log">
+    <java classname="io.oncefs.ops.cli.Main" classpath="${jars}" fork="true" timeout="300000" output="${home}/rehearsal.log"
+          newenvironment="true">
+      <env key="LC_ALL" value="C.UTF-8"/>
       <jvmarg line="-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
       <jvmarg line="-XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"/>
       <jvmarg value="-XX:ArchiveClassesAtExit=${archive}"/>

@@ -62,19 +62,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OneRequestTransactionsTest {
   private static final int MIB = 1 << 20;
 
-  /** Two seals, each with its confirmation and a new tail. */
-  private static final int ENTRIES_PER_STALL = 6;
-
-  /** Two aborted rounds, four steps, and four seals for each of the two files. */
-  private static final int ENTRIES_PER_STAGED_COMMIT = 30;
-
-  /** How long the leader waits for a chunkserver to reserve a pushed part. */
-  private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(2);
-
   @RegisterExtension static final TestCluster CLUSTER = new TestCluster(3);
 
   private final OnceFs fs = CLUSTER.fs();
-  private final long stalls = CLUSTER.stalls();
   private final long staged = logged("AddTransactionParts");
 
   @AutoClose("shutdownNow")
@@ -111,31 +101,15 @@ class OneRequestTransactionsTest {
     assertTrue(consumer.commit());
   }
 
-  /**
-   * Returns how many of this test's commits were staged, and asserts that stalls explain them. A
-   * stall can abort a round whose primaries have already dropped its pushed parts.
-   *
-   * @param clients the most commits that a round of this test can have
-   */
-  private long excusedCommits(int clients) {
-    long commits = logged("AddTransactionParts") - staged;
-    long stalled = CLUSTER.stalls() - stalls;
-    String found = commits + " commits were staged after " + stalled + " stalls";
-    assertTrue(commits <= clients * stalled, found);
-    if (commits > 0) {
-      System.out.println("excused: " + found);
-    }
-    return commits;
-  }
-
-  /** A staged commit adds its own chunk and a new tail. */
-  private void assertChunks(long expected, String path, int clients) throws IOException {
-    CLUSTER.assertChunks(expected, 2 * excusedCommits(clients), path, stalls);
+  private void assertNothingWasStaged() {
+    assertEquals(staged, logged("AddTransactionParts"), "staged commits");
   }
 
   private void assertChunks(long ofOutput, String root) throws IOException {
-    assertChunks(ofOutput, root + "/out", 1);
-    assertChunks(1, fs.consumers().cursorOf("copy", root + "/in", ConsumerOptions.DEFAULT), 1);
+    assertNothingWasStaged();
+    assertEquals(ofOutput, fs.stat(root + "/out").chunks());
+    String cursor = fs.consumers().cursorOf("copy", root + "/in", ConsumerOptions.DEFAULT);
+    assertEquals(1, fs.stat(cursor).chunks());
   }
 
   /** Runs first, because the masters log the clean-up of the other tests in the background. */
@@ -151,27 +125,12 @@ class OneRequestTransactionsTest {
       commit(consumer, root, random(i, size));
     }
     long entries = logged("") - before;
-    long stalled = CLUSTER.stalls() - stalls;
-    System.out.println(
-        commits
-            + " commits of "
-            + size
-            + " bytes took "
-            + entries
-            + " entries, with "
-            + stalled
-            + " stalls");
-    long excused = ENTRIES_PER_STALL * stalled + ENTRIES_PER_STAGED_COMMIT * excusedCommits(1);
     assertTrue(
-        entries >= commits && entries <= 1.3 * commits + excused,
+        entries >= commits && entries <= 1.3 * commits,
         () ->
             String.format(
-                "%d entries with %d stalls; so far %d staged parts, %d rounds and %d seals",
-                entries,
-                stalled,
-                logged("AddTransactionParts"),
-                logged("CommitRound"),
-                logged("=Seal")));
+                "%d entries; so far %d staged parts, %d rounds and %d seals",
+                entries, logged("AddTransactionParts"), logged("CommitRound"), logged("=Seal")));
     assertChunks(1 + (long) commits * size / (64 * MIB), root);
     try (InputStream in = fs.open(root + "/out")) {
       assertEquals(0, in.read());
@@ -255,7 +214,8 @@ class OneRequestTransactionsTest {
     }
     assertArrayEquals(expected.toByteArray(), read(fs, "/rolling/data"));
     assertEquals(80, fs.length("/rolling/index"));
-    assertChunks(1, "/rolling/index", clients.size());
+    assertNothingWasStaged();
+    assertEquals(1, fs.stat("/rolling/index").chunks());
   }
 
   private static byte[] rollingPart(int number) {
@@ -270,7 +230,7 @@ class OneRequestTransactionsTest {
     for (int i = 0; i < 10; i++) {
       assertEquals(3L * MIB * i, fs.transactions().append(parts).offset("/quota/f"));
       if (i <= 4) {
-        excusedCommits(1);
+        assertNothingWasStaged();
       }
     }
     assertThrows(QuotaExceeded.class, () -> fs.transactions().append(parts));
@@ -279,25 +239,7 @@ class OneRequestTransactionsTest {
 
   @Test
   void manyMediumPartsAndAStepwiseTransactionAreNotStaged() throws Exception {
-    for (int attempt = 1; ; attempt++) {
-      long stagedBefore = logged("AddTransactionParts");
-      long stallsBefore = CLUSTER.stalls();
-      long start = System.nanoTime();
-      commitManyMediumParts("many-" + attempt);
-      if (stagedBefore == logged("AddTransactionParts")) {
-        return;
-      }
-      // On a busy machine, a stall can abort the round, or the claim of a pushed part can time out.
-      Duration took = Duration.ofNanos(System.nanoTime() - start);
-      long stalled = CLUSTER.stalls() - stallsBefore;
-      String outcome =
-          "attempt " + attempt + " was staged in " + took + ", with " + stalled + " stalls";
-      assertTrue(attempt < 3 && (stalled > 0 || took.compareTo(CLAIM_TIMEOUT) >= 0), outcome);
-      System.out.println("excused: " + outcome);
-    }
-  }
-
-  private void commitManyMediumParts(String name) throws IOException {
+    String name = "many";
     Map<String, byte[]> parts = new TreeMap<>();
     for (int i = 0; i < 32; i++) {
       parts.put("/" + name + "/" + i, random(i, 256 << 10));
@@ -309,6 +251,7 @@ class OneRequestTransactionsTest {
           ByteBuffer.allocate(512 << 10).put(each.getValue()).put(each.getValue()).array(),
           read(fs, each.getKey()));
     }
+    assertNothingWasStaged();
   }
 
   private CommitResult stepwise(String name, long sequence, Map<String, byte[]> parts)

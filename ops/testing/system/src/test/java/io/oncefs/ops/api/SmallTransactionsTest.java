@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.CommitResult;
 import io.oncefs.client.NotFound;
@@ -71,8 +70,7 @@ class SmallTransactionsTest {
     }
     assertEquals(51, fs.append("/shared/a", utf8("-")).offset());
     assertEquals("x".repeat(50), text(fs, "/shared/b"));
-    // A busy machine may cause a few seals.
-    assertTrue(fs.stat("/shared/a").chunks() <= 5, fs.stat("/shared/a")::toString);
+    assertEquals(1, fs.stat("/shared/a").chunks());
     assertEquals(List.of(), fs.writers("/shared/b").list());
   }
 

@@ -40,11 +40,10 @@ public final class DiskCluster implements AutoCloseable {
             home,
             3,
             0,
-            TestCluster.withSteadyLeader(
-                Map.of(
-                    "oncefs.master.lease", "4s",
-                    "oncefs.master.repair-after", "4s",
-                    "oncefs.master.defaults.chunk-size", "64KiB")));
+            Map.of(
+                "oncefs.master.lease", "4s",
+                "oncefs.master.repair-after", "4s",
+                "oncefs.master.defaults.chunk-size", "64KiB"));
     for (int server = 0; server < 3; server++) {
       List<String> directories = new ArrayList<>();
       for (int disk = 0; disk < 3; disk++) {

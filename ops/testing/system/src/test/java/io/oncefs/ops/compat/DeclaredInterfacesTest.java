@@ -97,8 +97,7 @@ class DeclaredInterfacesTest {
   void configurationKeys() throws Exception {
     Listing.named("config")
         .assertMatches(
-            ConfigFactory.defaultReference().withOnlyPath("oncefs").entrySet().stream()
-                .filter(entry -> entry.getValue().origin().resource() != null)
+            ConfigFactory.parseResources("reference.conf").resolve().withOnlyPath("oncefs").entrySet().stream()
                 .map(entry -> entry.getKey())
                 .toList());
   }

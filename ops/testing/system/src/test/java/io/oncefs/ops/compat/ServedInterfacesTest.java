@@ -97,7 +97,7 @@ class ServedInterfacesTest {
   @BeforeAll
   static void start() throws Exception {
     DeploymentHome home = new DeploymentHome(directory.resolve("cluster"));
-    cluster = TestCluster.start(home, 3, 3, TestCluster.withSteadyLeader(Map.of()));
+    cluster = TestCluster.start(home, 3, 3);
     local = Files.writeString(directory.resolve("local"), "line\n").toString();
     run("append /log LOCAL --writer w --sequence 1");
     run("cat /log");

@@ -176,7 +176,6 @@ final class Installation implements AutoCloseable {
     Path err = root.resolve("err");
     ProcessBuilder builder = new ProcessBuilder(command).directory(work().toFile());
     Map<String, String> environment = builder.environment();
-    environment.keySet().removeIf(name -> name.startsWith("ONCEFS_"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("PATH", directory().resolve("bin") + ":" + System.getenv("PATH"));
     environment.put("XDG_DATA_HOME", work().toString());

@@ -44,7 +44,6 @@ class PushedPartsTest {
   private static final AtomicLong NUMBERS = new AtomicLong();
   private static OnceFs alice;
   private static OnceFs bob;
-  private final long stalls = CLUSTER.stalls();
 
   @BeforeAll
   static void prepare() throws Exception {
@@ -116,7 +115,7 @@ class PushedPartsTest {
 
   private void assertUnsealed(String path, long length) throws IOException {
     assertEquals(length, alice.append(path, new byte[1]).offset());
-    CLUSTER.assertChunks(1, path, stalls);
+    assertEquals(1, CLUSTER.fs().stat(path).chunks());
   }
 
   @Test

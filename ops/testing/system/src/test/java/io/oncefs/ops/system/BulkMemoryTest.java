@@ -113,8 +113,7 @@ class BulkMemoryTest {
 
   private void act(ProcessCluster cluster, int number) throws IOException {
     OnceFs fs = clients.get(number / 10 % CLIENTS);
-    // On a busy machine, a slow replica may have been left out when the chunk was sealed.
-    ReplicaLocation server = shared.replicas().get(number / 10 % shared.replicas().size());
+    ReplicaLocation server = shared.replicas().get(number / 10 % 3);
     String path = "/file-" + number;
     switch (number % 10) {
       case 0, 1, 2 -> {

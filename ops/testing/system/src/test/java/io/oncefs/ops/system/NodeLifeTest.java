@@ -40,11 +40,10 @@ class NodeLifeTest {
 
   /** The disks are small. Only the leader reports moves, and a new one counts them from zero. */
   private static final Map<String, String> SETTINGS =
-      TestCluster.withSteadyLeader(
-          Map.of(
-              "oncefs.chunkserver.capacity", "320 MiB",
-              "oncefs.chunkserver.reserve", "8 MiB",
-              "oncefs.master.balance-threshold", "0.03"));
+      Map.of(
+          "oncefs.chunkserver.capacity", "320 MiB",
+          "oncefs.chunkserver.reserve", "8 MiB",
+          "oncefs.master.balance-threshold", "0.03");
 
   @TempDir private static Path directory;
 

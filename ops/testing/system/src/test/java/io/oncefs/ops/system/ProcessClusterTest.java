@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills server processes with {@code kill -9} during appends. This is a smaller {@code oncefs bench
- * verify}.
+ * verify}. The servers have the timeouts of production, so a slow machine adds seals and elections.
  */
 class ProcessClusterTest {
   private static final int WRITERS = 4;
@@ -31,7 +31,8 @@ class ProcessClusterTest {
   @Timeout(300)
   void storesEveryRecordOnceAndInOrderWhicheverServerIsKilled() throws Exception {
     try (ProcessCluster cluster =
-            ProcessCluster.start(directory, Loopback.of(3, 3).with(TestCluster.SMALL_ARGUMENTS));
+            ProcessCluster.start(
+                directory, Loopback.of(3, 3).with(TestCluster.PRODUCTION_ARGUMENTS));
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       List<Round> rounds =
           new ExactlyOnceTrial(cluster, fs, new RealHost(new HaltOnFault()).clock())

@@ -14,9 +14,8 @@ public final class Fsck {
 
   /**
    * Returns the first result of {@code fsck} that has no problem. A new chunk can miss a
-   * chunkserver that is slow or has just started, until it is re-replicated. So this waits while
-   * that is the only problem, and prints the chunks that it waits for. Any other problem fails at
-   * once.
+   * chunkserver that has just started, until it is re-replicated. So this waits while that is the
+   * only problem, and prints the chunks that it waits for. Any other problem fails at once.
    *
    * @param cluster the option that names the cluster, as one argument
    */

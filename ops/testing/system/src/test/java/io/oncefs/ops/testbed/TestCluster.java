@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
+import com.typesafe.config.ConfigFactory;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.tables.DurableFiles;
@@ -30,6 +31,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  *
  * <p>Classes do not share a cluster. Starting one takes about half a second of CPU time, and many
  * tests look at the whole cluster: its trash, its health or its metrics.
+ *
+ * <p>The module's POM gives every server and client long timeouts, so that a busy machine causes
+ * neither a seal nor an election.
  */
 public class TestCluster implements BeforeAllCallback, AfterAllCallback {
   /** A chunkserver writes a quarter of its reserve as ballast when it starts. */
@@ -38,6 +42,21 @@ public class TestCluster implements BeforeAllCallback, AfterAllCallback {
   /** The same for a {@code ProcessCluster}. */
   public static final List<String> SMALL_ARGUMENTS =
       SMALL.entrySet().stream().map(each -> "-D" + each.getKey() + "=" + each.getValue()).toList();
+
+  /** The same with the timeouts of production, for a test of failover. */
+  public static final List<String> PRODUCTION_ARGUMENTS =
+      Stream.concat(
+              SMALL_ARGUMENTS.stream(),
+              Stream.of(
+                      "oncefs.vote-timeout",
+                      "oncefs.master.election-timeout-min",
+                      "oncefs.master.election-timeout-max")
+                  .map(key ->
+                      "-D"
+                          + key
+                          + "="
+                          + ConfigFactory.parseResources("reference.conf").getString(key)))
+          .toList();
 
   private final int masters;
   private final int chunkservers;
@@ -77,17 +96,6 @@ public class TestCluster implements BeforeAllCallback, AfterAllCallback {
     Map<String, String> all = new HashMap<>(SMALL);
     all.putAll(settings);
     return LocalCluster.start(home, masters, chunkservers, all);
-  }
-
-  /**
-   * Adds election timeouts that are long enough for a busy machine to keep its leader. A test that
-   * asks one master over HTTP needs them, because no master can answer during an election.
-   */
-  public static Map<String, String> withSteadyLeader(Map<String, String> settings) {
-    Map<String, String> all = new HashMap<>(settings);
-    all.put("oncefs.master.election-timeout-min", "5s");
-    all.put("oncefs.master.election-timeout-max", "8s");
-    return all;
   }
 
   /** Prepares the empty directory, before the servers start. */
@@ -149,13 +157,6 @@ public class TestCluster implements BeforeAllCallback, AfterAllCallback {
     return CommandResult.runWith(arguments, "--masters", masters());
   }
 
-  /**
-   * Returns how many chunks were sealed because a replica was slow, which a busy machine causes.
-   */
-  public long stalls() {
-    return sum(".*seals-asked.*(silent|not.started).*");
-  }
-
   /** Returns the sum of the counts and gauges whose names match, over all servers and disks. */
   public long sum(String pattern) {
     return servers.servers().stream()
@@ -171,21 +172,5 @@ public class TestCluster implements BeforeAllCallback, AfterAllCallback {
                 ? (Long) gauge.getValue()
                 : ((Counting) each.getValue()).getCount())
         .sum();
-  }
-
-  /**
-   * Asserts the chunks of a file. Each stall since an earlier count excuses two more: one without
-   * the slow replica, and one with it.
-   */
-  public void assertChunks(long expected, String path, long earlierStalls) throws IOException {
-    assertChunks(expected, 0, path, earlierStalls);
-  }
-
-  /** Like the other method, with further chunks that the caller has explained. */
-  public void assertChunks(long expected, long explained, String path, long earlierStalls)
-      throws IOException {
-    long chunks = admin.stat(path).chunks();
-    long excused = explained + 2 * (stalls() - earlierStalls);
-    assertEquals((double) expected, (double) chunks, (double) excused, "chunks of " + path);
   }
 }

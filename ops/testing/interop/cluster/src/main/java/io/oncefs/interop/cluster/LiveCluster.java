@@ -184,24 +184,6 @@ public final class LiveCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns how many chunks of a file were sealed because a server was slow, which a busy machine
-   * causes.
-   */
-  public long stalls(long file) throws IOException {
-    Pattern stall =
-        Pattern.compile(
-            "sealing \\S+ of file-"
-                + file
-                + ": (REPLICA_SILENT|TAIL_NOT_STARTED|PRIMARY_UNREACHABLE)");
-    long stalls = 0;
-    for (String each : servers(MASTER)) {
-      String log = Files.readString(directory.resolve("log").resolve(each + ".log"));
-      stalls += stall.matcher(log).results().count();
-    }
-    return stalls;
-  }
-
   /** Returns the process id of each server, by its name. */
   public Map<String, Long> pids() throws IOException {
     Map<String, Long> pids = new TreeMap<>();
@@ -297,7 +279,6 @@ public final class LiveCluster implements AutoCloseable {
     command.add(0, Checkout.distribution().resolve("bin/oncefs").toString());
     ProcessBuilder builder = new ProcessBuilder(command);
     Map<String, String> environment = builder.environment();
-    environment.keySet().removeIf(name -> name.startsWith("ONCEFS_"));
     environment.put(
         "JAVA_HOME", System.getProperty("oncefs.test.java", System.getProperty("java.home")));
     environment.put("ONCEFS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");

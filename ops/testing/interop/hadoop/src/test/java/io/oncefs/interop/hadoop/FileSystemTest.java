@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.hadoop.OnceFsFileSystem;
 import java.io.FileNotFoundException;
@@ -91,14 +90,9 @@ class FileSystemTest {
     return new String(bytes(path), UTF_8);
   }
 
-  /** Asserts the chunks of the file. Each stall of a server excuses one more. */
   private void assertChunks(long expected) throws Exception {
     try (OnceFs client = SharedCluster.get().client()) {
-      FileInfo status = client.stat(file.toUri().getPath());
-      long stalls = SharedCluster.get().stalls(status.id());
-      String found = status.chunks() + " chunks after " + stalls + " stalls";
-      System.out.println(found);
-      assertTrue(status.chunks() >= expected && status.chunks() <= expected + stalls, found);
+      assertEquals(expected, client.stat(file.toUri().getPath()).chunks());
     }
   }
 
@@ -248,28 +242,18 @@ class FileSystemTest {
 
   @Test
   void theStatusOfAnAppendedFileChangesWithItsContentAndNotWithItsSeal() throws Exception {
-    FileStatus second;
-    FileStatus sealed;
-    // On a busy machine the primary can miss the seal, which then takes another replica's time.
-    for (int excused = 0; ; excused++) {
-      write(file, "a");
-      append("b");
-      FileStatus first = fs.getFileStatus(file);
-      fs.truncate(file, 1);
-      append("c");
-      long acknowledged = System.currentTimeMillis();
-      second = fs.getFileStatus(file);
-      assertNotEquals(etag(first), etag(second));
+    write(file, "a");
+    append("b");
+    FileStatus first = fs.getFileStatus(file);
+    fs.truncate(file, 1);
+    append("c");
+    long acknowledged = System.currentTimeMillis();
+    FileStatus second = fs.getFileStatus(file);
+    assertNotEquals(etag(first), etag(second));
 
-      ((LeaseRecoverable) fs).recoverLease(file);
-      sealed = fs.getFileStatus(file);
-      assertTrue(sealed.getModificationTime() <= acknowledged, "it got the time of the seal");
-      if (sealed.getModificationTime() == second.getModificationTime() || excused == 2) {
-        System.out.println("seals that took another replica's time: " + excused);
-        break;
-      }
-      fs.delete(file, false);
-    }
+    ((LeaseRecoverable) fs).recoverLease(file);
+    FileStatus sealed = fs.getFileStatus(file);
+    assertTrue(sealed.getModificationTime() <= acknowledged, "it got the time of the seal");
     assertEquals(second.getModificationTime(), sealed.getModificationTime());
     assertEquals(etag(second), etag(sealed));
   }

@@ -432,6 +432,7 @@
           <configuration>
             <argLine>-Xmx${test.heap} ${test.vm} ${test.access} ${test.pool} -Djava.io.tmpdir=${project.build.directory} -Doncefs.test.process=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <excludedEnvironmentVariables>XDG_DATA_HOME,${hidden.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <!-- Tells CpuReport which test process has started a server. -->
               <TEST_FORK>${project.basedir}:${surefire.forkNumber}</TEST_FORK>
@@ -455,6 +456,9 @@
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.7.0</version>
+          <configuration>
+            <excludedEnvironmentVariables>XDG_DATA_HOME,${hidden.variables}</excludedEnvironmentVariables>
+          </configuration>
         </plugin>
         <plugin>
           <!-- Adds the shaded client, with its licences, to a connector's jar. Only client/shaded relocates classes, so a
@@ -646,24 +650,22 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Hides the developer's clusters, settings and credentials from the tests. Surefire accepts only exact names. -->
-        <artifactId>maven-antrun-plugin</artifactId>
+        <!-- Lists the variables with the developer's clusters, settings and credentials, which the tests must not see.
+          Surefire accepts only exact names. Maven has each variable as a system property named env.NAME. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.9.1</version>
         <executions>
           <execution>
-            <id>hide-variables</id>
-            <phase>initialize</phase>
+            <id>hidden-variables</id>
             <goals>
-              <goal>run</goal>
+              <goal>regex-property</goal>
             </goals>
             <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <exec executable="awk" outputproperty="hidden.variables" failonerror="true">
-                  <arg value='BEGIN { for (name in ENVIRON) if (name ~ /^(AWS|ONCEFS|VAULT)_/) printf "%s,", name }'/>
-                </exec>
-                <property name="surefire.excludedEnvironmentVariables" value="${hidden.variables}XDG_DATA_HOME"/>
-                <property name="failsafe.excludedEnvironmentVariables" value="${hidden.variables}XDG_DATA_HOME"/>
-              </target>
+              <name>hidden.variables</name>
+              <value>properties ${session.systemProperties}</value>
+              <regex>(?s).*?env\.((?:AWS|ONCEFS|VAULT)_\w*)=|.+</regex>
+              <replacement>$1,</replacement>
             </configuration>
           </execution>
         </executions>

@@ -3,6 +3,7 @@ package io.oncefs.chunk.tier;
 import com.google.common.cache.CacheBuilder;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import java.io.IOException;
@@ -61,7 +62,9 @@ final class ImageEncoder {
   private void begin(ImageId id) throws LocalReplicas.Unusable {
     if (!begun.add(id)) {
       throw new LocalReplicas.Unusable(
-          ChunkReply.Refused.Code.UNAVAILABLE, "the image " + id.name() + " was already begun");
+          ChunkReply.Refused.Code.UNAVAILABLE,
+          ChunkRequest.TierTask.ALREADY_BEGUN,
+          "the image " + id.name() + " was already begun");
     }
   }
 

@@ -30,14 +30,20 @@ final class LocalReplicas {
   static final class Unusable extends IOException {
     private static final long serialVersionUID = 1L;
     private final Code code;
+    private final long detail;
 
     Unusable(Code code, String message) {
+      this(code, 0, message);
+    }
+
+    Unusable(Code code, long detail, String message) {
       super(message);
       this.code = code;
+      this.detail = detail;
     }
 
     Refused refusal() {
-      return new Refused(code, 0, String.valueOf(getMessage()));
+      return new Refused(code, detail, String.valueOf(getMessage()));
     }
   }
 

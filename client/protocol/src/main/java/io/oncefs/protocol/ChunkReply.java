@@ -314,6 +314,12 @@ public sealed interface ChunkReply {
    */
   record Refused(Code code, long detail, String message) implements ChunkReply {
     /**
+     * The detail of {@code OVERLOADED} if the request was admitted, and has then waited too long
+     * for its chunk. Servers up to version 0.5.0 send 0.
+     */
+    public static final long WAITED_TOO_LONG = 1;
+
+    /**
      * Leaves out the steps that the client library takes by itself, which servers of all versions
      * put into their messages.
      */

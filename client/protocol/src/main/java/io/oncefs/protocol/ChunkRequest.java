@@ -545,6 +545,12 @@ public sealed interface ChunkRequest {
     /** The detail of an {@code UNAVAILABLE} refusal if the server cannot use a key. */
     long KEY_FAILED = 3;
 
+    /**
+     * The detail of an {@code UNAVAILABLE} refusal to encrypt an image a second time. Servers up to
+     * version 0.5.0 send 0. The values from 4 to 6 are causes of a key's failure.
+     */
+    long ALREADY_BEGUN = 7;
+
     Tier tier();
 
     /** Returns the first chunk id for a task that concerns no chunk. */

@@ -502,6 +502,12 @@ public sealed interface MasterReply {
 
   /** Reports a failed request. Unless the code says otherwise, a retry gets the same reply. */
   record Failed(Code code, String message, long detail) implements MasterReply {
+    /**
+     * The detail of {@code UNAVAILABLE} if the user's share of a queue is full. Masters up to
+     * version 0.5.0 send 0.
+     */
+    public static final long SHARE_FULL = 1;
+
     public Failed(Code code, String message) {
       this(code, message, 0);
     }

@@ -21,6 +21,7 @@ public final class ArchiveReader {
   private final ArchiveStore store;
   private final Target target;
   private final List<String> problems = new ArrayList<>();
+  private boolean hasDamage;
 
   /** Receives a snapshot, and then the entries after it. */
   public interface Target {
@@ -42,6 +43,7 @@ public final class ArchiveReader {
    * @param position the last entry
    * @param wallMillis when that entry was archived, by its leader's clock
    * @param complete false if the archive is known to have had later entries
+   * @param hasDamage whether an object was damaged, as opposed to missing
    * @param problems the damaged and missing objects
    */
   public record Result(
@@ -49,6 +51,7 @@ public final class ArchiveReader {
       AppliedPosition position,
       long wallMillis,
       boolean complete,
+      boolean hasDamage,
       List<String> problems) {}
 
   private ArchiveReader(ArchiveStore store, Target target) {
@@ -100,7 +103,7 @@ public final class ArchiveReader {
       }
       return manifest;
     } catch (Damaged damaged) {
-      report(String.valueOf(damaged.getMessage()));
+      report(damaged);
       return null;
     }
   }
@@ -145,6 +148,7 @@ public final class ArchiveReader {
         at,
         wallMillis,
         newest.history() == snapshot.history() && at.index() >= last,
+        hasDamage,
         List.copyOf(problems));
   }
 
@@ -153,9 +157,14 @@ public final class ArchiveReader {
     try {
       return ArchiveFormat.read(store, piece);
     } catch (Damaged damaged) {
-      report(String.valueOf(damaged.getMessage()));
+      report(damaged);
       return null;
     }
+  }
+
+  private void report(Damaged damaged) {
+    hasDamage = true;
+    report(String.valueOf(damaged.getMessage()));
   }
 
   private void report(String problem) {

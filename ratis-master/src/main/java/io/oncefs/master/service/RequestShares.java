@@ -78,7 +78,8 @@ final class RequestShares {
       answer.accept(
           new Failed(
               Code.UNAVAILABLE,
-              "the master is overloaded, and has no room for further requests of " + user));
+              "the master is overloaded, and has no room for further requests of " + user,
+              Failed.SHARE_FULL));
     }
   }
 

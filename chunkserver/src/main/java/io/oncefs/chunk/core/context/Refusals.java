@@ -91,7 +91,7 @@ public final class Refusals {
   public static Refused busy(ChunkId chunk) {
     return new Refused(
         Code.OVERLOADED,
-        0,
+        Refused.WAITED_TOO_LONG,
         chunk
             + " is waiting for its writer table, another writer's append or a transaction; try"
             + " again");

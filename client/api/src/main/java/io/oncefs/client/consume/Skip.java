@@ -6,8 +6,25 @@ package io.oncefs.client.consume;
  * @param length {@link #UNKNOWN} if the bytes are gone, so that they cannot be counted
  * @param action what the reader did about the problem
  */
-public record Skip(String path, long offset, long length, String problem, String action) {
+public record Skip(
+    String path, long offset, long length, Cause cause, String problem, String action) {
   public static final long UNKNOWN = -1;
+
+  /** Why the bytes were not delivered. */
+  public enum Cause {
+    /** They were trimmed before they were read. */
+    TRIMMED,
+    /** The reader's position has not survived a truncation, a restore or a failover. */
+    POSITION_LOST,
+    /** The file ends before the offset up to which it was to be read. */
+    SHORTENED,
+    /** The file was restored from a snapshot or a copy, so they may have been read already. */
+    RESTORED,
+    /** The file was removed, or may no longer be read. */
+    FILE_LOST,
+    /** They are not a record. */
+    MALFORMED
+  }
 
   public String message() {
     return problem + "; " + action;

@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param earlier the failure that caused this one, if any
  */
 public record Failure(
-    Kind kind, String message, long detail, @Nullable WriterId writer, @Nullable Failure earlier) {
+    Kind kind,
+    String message,
+    long detail,
+    @Nullable WriterId writer,
+    @Nullable Failure earlier,
+    Reason reason) {
 
   /** The detail of {@link Kind#READ_ONLY} and {@link Kind#PERMISSION_DENIED} in a mirror. */
   static final long IN_MIRROR = -1;
@@ -89,12 +94,26 @@ public record Failure(
     CLOSED
   }
 
+  public Failure(
+      Kind kind,
+      String message,
+      long detail,
+      @Nullable WriterId writer,
+      @Nullable Failure earlier) {
+    this(kind, message, detail, writer, earlier, Reason.Plain.NONE);
+  }
+
   public static Failure of(Kind kind, String message) {
     return new Failure(kind, message, 0, null, null);
   }
 
   public static Failure of(Kind kind, String message, long detail) {
     return new Failure(kind, message, detail, null, null);
+  }
+
+  /** Returns this failure with a reason. */
+  public Failure because(Reason newReason) {
+    return new Failure(kind, message, detail, writer, earlier, newReason);
   }
 
   /**
@@ -109,7 +128,7 @@ public record Failure(
     String named =
         message.replaceFirst(
             "^([^/]* may not [a-z ]+ )this file", "$1" + Matcher.quoteReplacement(path));
-    return new Failure(kind, named, detail, writer, earlier);
+    return new Failure(kind, named, detail, writer, earlier, reason);
   }
 
   /** Returns whether the masters refused to open a tail, so that the last chunk is sealed. */

@@ -174,10 +174,21 @@ public final class Failures {
    *     earlier
    */
   public static String within(long allowedNanos, long requestNanos) {
-    long shorter = requestNanos - allowedNanos;
-    return shorter >= 0 && shorter <= Math.max(requestNanos / 100, 200_000_000)
+    return isRequestTimeout(allowedNanos, requestNanos)
         ? "within the request timeout of " + duration(requestNanos)
         : "within " + approximately(Math.max(0, allowedNanos));
+  }
+
+  /** Returns the reason of a timeout that {@link #within} describes. */
+  public static Reason timeout(long allowedNanos, long requestNanos) {
+    return isRequestTimeout(allowedNanos, requestNanos)
+        ? Reason.Plain.REQUEST_TIMEOUT
+        : Reason.Plain.NONE;
+  }
+
+  private static boolean isRequestTimeout(long allowedNanos, long requestNanos) {
+    long shorter = requestNanos - allowedNanos;
+    return shorter >= 0 && shorter <= Math.max(requestNanos / 100, 200_000_000);
   }
 
   /** Formats a measured time, rounded up to two significant digits or to whole seconds. */

@@ -132,19 +132,20 @@ public final class NameHistory {
     }
     long last = Math.max(reached, committed.sequence());
     return Failure.of(
-        Failure.Kind.ROLLED_BACK,
-        "sequence "
-            + sequence
-            + " of "
-            + name
-            + " is refused, because a restore or a failover "
-            + (reached == REPLACED ? "may have" : "has")
-            + " taken back transactions up to sequence "
-            + lostTo
-            + (reached == REPLACED ? ", and another producer has committed since" : "")
-            + "; read the name's last sequence, and rewind the producer to continue after "
-            + last,
-        last);
+            Failure.Kind.ROLLED_BACK,
+            "sequence "
+                + sequence
+                + " of "
+                + name
+                + " is refused, because a restore or a failover "
+                + (reached == REPLACED ? "may have" : "has")
+                + " taken back transactions up to sequence "
+                + lostTo
+                + (reached == REPLACED ? ", and another producer has committed since" : "")
+                + "; read the name's last sequence, and rewind the producer to continue after "
+                + last,
+            last)
+        .because(reached == REPLACED ? Reason.Plain.COMMITS_REPLACED : Reason.Plain.NONE);
   }
 
   /** Notes a begin that was checked if it needed that, and has no {@link #refusal}. */

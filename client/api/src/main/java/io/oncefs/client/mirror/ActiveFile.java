@@ -1,6 +1,7 @@
 package io.oncefs.client.mirror;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileLayout;
@@ -50,8 +51,8 @@ final class ActiveFile {
   /** Whether an event has named it since the last poll began, so that it may have grown. */
   private boolean named;
 
-  /** Why the last work has failed; empty if it has not. */
-  private String problem = "";
+  /** Why the last work has failed; null if it has not. */
+  private @Nullable Failure problem;
 
   /** Whether it is {@linkplain MirrorStep.Postpone postponed}. */
   boolean late;
@@ -93,7 +94,7 @@ final class ActiveFile {
     return !work.isDone();
   }
 
-  String problem() {
+  @Nullable Failure problem() {
     return problem;
   }
 
@@ -138,8 +139,8 @@ final class ActiveFile {
 
   private CompletableFuture<Void> afterWork(Supplier<CompletableFuture<Void>> next) {
     work =
-        work.thenCompose(
-            done -> next.get().thenRun(() -> problem = "").exceptionallyCompose(this::noteFailure));
+        work.thenCompose(done ->
+            next.get().thenRun(() -> problem = null).exceptionallyCompose(this::noteFailure));
     var unused =
         work.exceptionally(thrown -> {
           link.broken.completeExceptionally(thrown);
@@ -155,12 +156,13 @@ final class ActiveFile {
     }
     return link.askSource(new MasterRequest.StatFile(copy.source), MasterReply.Status.class)
         .handle((reply, unknown) -> {
-          dueNanos = link.now() + (problem.isEmpty() ? PAUSE_NANOS_MIN : RETRY_NANOS);
-          problem =
+          dueNanos = link.now() + (problem == null ? PAUSE_NANOS_MIN : RETRY_NANOS);
+          String message =
               "cannot copy "
                   + (unknown == null ? reply.status().path() : copy.source)
                   + ": "
                   + failure.message();
+          problem = Failure.of(Failure.Kind.STALE, message).because(Reason.Plain.FILE_NOT_COPIED);
           return true;
         })
         .thenRun(() -> {});

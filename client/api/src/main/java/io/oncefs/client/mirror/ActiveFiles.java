@@ -2,6 +2,7 @@ package io.oncefs.client.mirror;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.oncefs.client.core.Failure;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.MasterReply;
@@ -86,17 +87,16 @@ final class ActiveFiles {
     bySource.values().forEach(ActiveFile::hurry);
   }
 
-  /** Returns why some files cannot be copied; empty if all can. */
-  String problem() {
-    List<String> problems =
-        bySource.values().stream()
-            .map(ActiveFile::problem)
-            .filter(each -> !each.isEmpty())
-            .toList();
-    return problems.isEmpty()
-        ? ""
-        : (problems.size() == 1 ? "" : problems.size() + " files fail, for example: ")
-            + problems.get(0);
+  /** Returns why some files cannot be copied; null if all can. */
+  @Nullable Failure problem() {
+    List<Failure> problems =
+        bySource.values().stream().map(ActiveFile::problem).filter(Objects::nonNull).toList();
+    if (problems.isEmpty()) {
+      return null;
+    }
+    Failure first = problems.get(0);
+    String count = problems.size() == 1 ? "" : problems.size() + " files fail, for example: ";
+    return Failure.of(first.kind(), count + first.message()).because(first.reason());
   }
 
   /**

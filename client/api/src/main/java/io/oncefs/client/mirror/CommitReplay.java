@@ -2,10 +2,12 @@ package io.oncefs.client.mirror;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.OpenTransaction;
 import io.oncefs.client.session.SmallTransactions;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -76,14 +78,16 @@ final class CommitReplay {
     Prefix before = rangeOf(file).before();
     if (!file.held) {
       return file.copyAll(before)
-          .thenCompose(
-              copied -> file.problem().isEmpty() ? Link.done() : Link.retry(file.problem()));
+          .thenCompose(copied -> {
+            Failure problem = file.problem();
+            return problem == null ? Link.done() : OperationFailed.future(problem);
+          });
     }
     return (file.isBusy()
             ? completedFuture(false)
             : active.await(file, file.copyAll(before), link.settings.patienceNanos()))
         .thenAccept(ended -> {
-          if (!ended || !file.problem().isEmpty()) {
+          if (!ended || file.problem() != null) {
             skipped.add(file.copy.source);
             file.copy.core.release(rangeOf(file).after());
             file.requireWhole();

@@ -143,7 +143,8 @@ final class Link {
         .exceptionallyCompose(thrown -> {
           Failure failure = OperationFailed.failureOf(thrown);
           return OperationFailed.future(
-              Failure.of(failure.kind(), side + ": " + failure.message()));
+              Failure.of(failure.kind(), side + ": " + failure.message())
+                  .because(failure.reason()));
         });
   }
 

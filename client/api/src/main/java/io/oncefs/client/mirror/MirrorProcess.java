@@ -38,6 +38,7 @@ public final class MirrorProcess implements AutoCloseable {
   private String lastMessage = "";
   private MirrorSession.@Nullable Applied applied;
   private boolean parentsCompared;
+  private Consumer<Failure> onReport = failure -> {};
 
   /**
    * @param log receives a line whenever the state changes, on the mirror's loop
@@ -70,6 +71,17 @@ public final class MirrorProcess implements AutoCloseable {
     return ended;
   }
 
+  /**
+   * Starts it like {@link #start()}.
+   *
+   * @param observer receives each failure before it is sent for the mirror's status, on the
+   *     mirror's loop
+   */
+  public CompletableFuture<Void> start(Consumer<Failure> observer) {
+    onReport = observer;
+    return start();
+  }
+
   /** Returns the file content that it has read from the source. */
   public long copiedBytes() {
     return copiedBytes.get();
@@ -83,7 +95,7 @@ public final class MirrorProcess implements AutoCloseable {
     Link link = newLink();
     MirrorSession session =
         new MirrorSession(
-            link, holder, applied, () -> onProgress(link), message -> say(warn, message));
+            link, holder, applied, () -> onProgress(link), message -> say(warn, message), onReport);
     whenFailed(
         session
             .attach()
@@ -129,6 +141,7 @@ public final class MirrorProcess implements AutoCloseable {
       loop.after(backoff.nextNanos(), this::attach);
     } else {
       Failure explained = explain(failure);
+      onReport.accept(explained);
       var unused =
           newLink()
               .step(new MirrorStep.Report(explained.message()), MasterReply.Status.class)

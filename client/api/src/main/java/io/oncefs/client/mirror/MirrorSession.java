@@ -50,6 +50,7 @@ final class MirrorSession {
   private boolean stagingCleared;
   private final Runnable onProgress;
   private final Consumer<String> warn;
+  private final Consumer<Failure> onReport;
 
   /** The keys of the policies that could not be copied. */
   private final Set<String> reportedKeys = new HashSet<>();
@@ -66,16 +67,19 @@ final class MirrorSession {
   /**
    * @param applied what {@link #applied} returned for the previous session
    * @param onProgress runs after each page of the feed
+   * @param onReport receives each failure that a heartbeat reports
    */
   MirrorSession(
       Link link,
       long holder,
       @Nullable Applied applied,
       Runnable onProgress,
-      Consumer<String> warn) {
+      Consumer<String> warn,
+      Consumer<Failure> onReport) {
     this.applied = applied;
     this.onProgress = onProgress;
     this.warn = warn;
+    this.onReport = onReport;
     this.link = link;
     this.settings = link.settings;
     this.holder = holder;
@@ -207,14 +211,20 @@ final class MirrorSession {
         link.repeat(() ->
             link.pause(HEARTBEAT_NANOS)
                 .thenCompose(paused ->
-                    link.apply(List.of(new MirrorStep.Heartbeat(active.lagMillis(), problem()))))
+                    link.apply(
+                        List.of(new MirrorStep.Heartbeat(active.lagMillis(), reportProblem()))))
                 .thenApply(sent -> true)),
         load(status, feed).thenCompose(loaded -> runRounds(feed)));
   }
 
-  /** A target below feature level 9 takes no problem with a heartbeat. */
-  private String problem() {
-    return active.problem().isEmpty() && link.canPostpone() ? locks.problem() : active.problem();
+  /** Returns the problem for the next heartbeat. A target below feature level 9 takes none. */
+  private String reportProblem() {
+    Failure failure = active.problem();
+    if (failure == null) {
+      return link.canPostpone() ? locks.problem() : "";
+    }
+    onReport.accept(failure);
+    return failure.message();
   }
 
   private CompletableFuture<Void> runRounds(FeedReader feed) {

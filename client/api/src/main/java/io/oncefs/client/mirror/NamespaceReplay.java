@@ -126,7 +126,7 @@ final class NamespaceReplay {
             ? completedFuture(false)
             : active.await(file, file.poll(Long.MAX_VALUE), link.settings.patienceNanos()))
         .thenAccept(ended -> {
-          if (awaited && (!ended || !file.problem().isEmpty())) {
+          if (awaited && (!ended || file.problem() != null)) {
             file.late = true;
             file.requireWhole();
           }

@@ -197,14 +197,16 @@ final class OneRequestCommit {
   }
 
   private void giveUp() {
-    String problem = Objects.requireNonNull(cause).message();
-    fail(
+    Failure last = Objects.requireNonNull(cause);
+    String problem = last.message();
+    Failure failure =
         inDoubt
             ? Failure.of(Failure.Kind.OUTCOME_UNKNOWN, problem)
             : Failure.of(
                 Failure.Kind.UNAVAILABLE,
                 "nothing was committed: "
-                    + problem.replaceFirst("^(it may or may not have happened|not done): ", "")));
+                    + problem.replaceFirst("^(it may or may not have happened|not done): ", ""));
+    fail(failure.because(last.reason()));
   }
 
   private void fail(Failure failure) {

@@ -146,7 +146,7 @@ public final class TransactionIndex {
   }
 
   /** Returns the undecided transactions of a name whose sequence is below a bound, in order. */
-  List<TransactionRow> named(String name, long below) {
+  public List<TransactionRow> named(String name, long below) {
     if (Counters.read(rows, Counter.TRANSACTIONS_UNDECIDED) == 0) {
       return List.of();
     }

@@ -3,6 +3,7 @@ package io.oncefs.client.consume.cursor;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.OpenTransaction;
@@ -145,7 +146,9 @@ final class AtomicAppend {
         .thenCompose(reply ->
             reply.status().state() != State.ABORTED || wasUnstaged(reply, failure)
                 ? completedFuture(reply)
-                : nothingAppended(cause));
+                : OperationFailed.future(
+                    nothingAppended(failure)
+                        .because(new Reason.CommitAborted(reply.status().id()))));
   }
 
   /** Whether a step has failed because a restore or an operator had aborted the transaction. */
@@ -161,12 +164,11 @@ final class AtomicAppend {
             + cause.message());
   }
 
-  private static <T> CompletableFuture<T> nothingAppended(Throwable thrown) {
-    Failure failure = OperationFailed.failureOf(thrown);
+  private static Failure nothingAppended(Failure failure) {
     return failure.kind() == Failure.Kind.DEADLINE_EXCEEDED
             || failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
             || failure.kind() == Failure.Kind.APPENDER_STOPPED
-        ? Steps.fail(Failure.Kind.UNAVAILABLE, "nothing was committed: " + failure.message())
-        : OperationFailed.future(failure);
+        ? Failure.of(Failure.Kind.UNAVAILABLE, "nothing was committed: " + failure.message())
+        : failure;
   }
 }

@@ -20,6 +20,7 @@ import io.oncefs.client.consume.input.InputSet;
 import io.oncefs.client.consume.input.MeasuredFile;
 import io.oncefs.client.consume.input.StartPositions;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.Steps;
 import io.oncefs.common.config.TimeParser;
@@ -147,7 +148,9 @@ public final class ConsumerReset {
     if (refusal != null && (!overrides || checked.verdict() == Verdict.UNSALVAGED)) {
       return OperationFailed.future(refusal);
     } else if (snapshot.cursor().sequence() == 0) {
-      return Steps.fail(Failure.Kind.NOT_FOUND, cursor + " holds no position yet");
+      return OperationFailed.future(
+          Failure.of(Failure.Kind.NOT_FOUND, cursor + " holds no position yet")
+              .because(Reason.Plain.NO_POSITION));
     }
     return move(snapshot)
         .thenCompose(

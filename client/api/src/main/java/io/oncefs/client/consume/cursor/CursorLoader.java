@@ -11,6 +11,7 @@ import io.oncefs.client.consume.input.InputContext;
 import io.oncefs.client.consume.input.InputPath;
 import io.oncefs.client.consume.input.MeasuredFile;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.Steps;
 import io.oncefs.common.FileId;
@@ -130,12 +131,14 @@ final class CursorLoader {
           if (cursor != null) {
             return completedFuture(cursor);
           } else if (isAll) {
-            return Steps.fail(
-                Failure.Kind.INVALID_ARGUMENT,
-                path
-                    + " holds no position of a consumer: it is another kind of file, or was"
-                    + " edited, or was written by a newer version; choose another name, or"
-                    + " delete it to start again");
+            return OperationFailed.future(
+                Failure.of(
+                        Failure.Kind.INVALID_ARGUMENT,
+                        path
+                            + " holds no position of a consumer: it is another kind of file, or was"
+                            + " edited, or was written by a newer version; choose another name, or"
+                            + " delete it to start again")
+                    .because(Reason.Plain.NO_POSITION));
           }
           return count >= context.bytesMax()
               ? Steps.fail(Failure.Kind.LIMIT_EXCEEDED, path + " is too large to be read here")

@@ -9,6 +9,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.PositionRule.Evidence;
 import io.oncefs.client.core.PositionRule.Mark;
 import io.oncefs.client.core.PositionRule.Verdict;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.core.RecordEnds;
 import io.oncefs.client.core.RestoreMark;
 import io.oncefs.client.session.SharedChunks;
@@ -204,11 +205,17 @@ public final class FileLookup {
   private CompletableFuture<MasterReply.Chunks> requireUnedited(MasterReply.Chunks page) {
     FileLayout layout = page.layoutOrPlain();
     if (layout.truncations().count() != file().reader().reportedTruncations()) {
-      return Steps.fail(Failure.Kind.TRUNCATED, probe.path() + " was truncated during a lookup");
+      return edited(Failure.Kind.TRUNCATED, "truncated");
     }
     return layout.firstOffset() == file().measurement().firstOffset()
         ? completedFuture(page)
-        : Steps.fail(Failure.Kind.TRIMMED, probe.path() + " was trimmed during a lookup");
+        : edited(Failure.Kind.TRIMMED, "trimmed");
+  }
+
+  private <T> CompletableFuture<T> edited(Failure.Kind kind, String how) {
+    return OperationFailed.future(
+        Failure.of(kind, probe.path() + " was " + how + " during a lookup")
+            .because(new Reason.InputLost(probe.path())));
   }
 
   /** A file is restored if it is marked so, or if it shares chunks with a file that it replaces. */

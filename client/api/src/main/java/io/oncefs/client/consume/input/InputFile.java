@@ -8,6 +8,7 @@ import io.oncefs.client.consume.Position;
 import io.oncefs.client.consume.Range;
 import io.oncefs.client.consume.ReadSettings;
 import io.oncefs.client.consume.RecordScanner;
+import io.oncefs.client.consume.Skip;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failure.Kind;
 import io.oncefs.client.core.PositionRule.Evidence;
@@ -417,6 +418,7 @@ public final class InputFile {
             || skipTo(
                 at(restoredLength),
                 Kind.TRUNCATED,
+                Skip.Cause.RESTORED,
                 path()
                     + " was restored from a snapshot or a copy, so the records before offset "
                     + restoredLength
@@ -470,6 +472,7 @@ public final class InputFile {
         || skipTo(
             at(first),
             Kind.TRIMMED,
+            Skip.Cause.TRIMMED,
             "the bytes of "
                 + path()
                 + " from offset "
@@ -479,9 +482,9 @@ public final class InputFile {
                 + " were trimmed before they were read");
   }
 
-  private boolean skipTo(Position next, Kind kind, String problem) {
+  private boolean skipTo(Position next, Kind kind, Skip.Cause cause, String problem) {
     boolean skips =
-        problems.skipsLoss(skipsHere().upTo(next.offset(), problem), kind, next.offset());
+        problems.skipsLoss(skipsHere().upTo(next.offset(), cause, problem), kind, next.offset());
     if (skips) {
       position = next;
     }
@@ -566,7 +569,11 @@ public final class InputFile {
 
   private void onMalformed(boolean skips, long end, String problem, String remedy) {
     if (problems.skipsIf(
-        skips, skipsHere().upTo(end, problem), Kind.MALFORMED_RECORD, position.offset(), remedy)) {
+        skips,
+        skipsHere().upTo(end, Skip.Cause.MALFORMED, problem),
+        Kind.MALFORMED_RECORD,
+        position.offset(),
+        remedy)) {
       invariant(end > position.offset(), "a skip in %s ends at %s", position, end);
       position = at(end);
     } else {

@@ -9,6 +9,7 @@ import io.oncefs.client.consume.Range;
 import io.oncefs.client.consume.input.InputFile.Place;
 import io.oncefs.client.consume.input.InputFile.State;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.common.Steps;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
@@ -331,12 +332,13 @@ public final class InputSet {
     candidate.ifPresent(copy ->
         problems.fail(
             Failure.of(
-                Failure.Kind.NOT_FOUND,
-                missing.path()
-                    + " was read on another cluster, and is missing here. If "
-                    + copy.path()
-                    + " is its copy, give it that name again. Otherwise "
-                    + rules.lossRemedy())));
+                    Failure.Kind.NOT_FOUND,
+                    missing.path()
+                        + " was read on another cluster, and is missing here. If "
+                        + copy.path()
+                        + " is its copy, give it that name again. Otherwise "
+                        + rules.lossRemedy())
+                .because(new Reason.InputRenamed(missing.path(), copy.path()))));
     return candidate.isPresent();
   }
 

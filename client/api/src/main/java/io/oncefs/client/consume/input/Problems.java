@@ -2,6 +2,7 @@ package io.oncefs.client.consume.input;
 
 import io.oncefs.client.consume.Skip;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,9 @@ public final class Problems {
       skips.add(skip);
       totals = totals.plus(skip);
     } else {
-      fail(Failure.of(kind, skip.problem() + "; " + remedy, detail));
+      fail(
+          Failure.of(kind, skip.problem() + "; " + remedy, detail)
+              .because(new Reason.InputLost(skip.path())));
     }
     return allowed;
   }

@@ -10,13 +10,19 @@ record Skips(String path, Position position) {
   Skip rest(String what) {
     String problem = path + " " + what + "; the position in it is " + position.offset();
     return new Skip(
-        path, position.offset(), Skip.UNKNOWN, problem, "giving up the rest of the file");
+        path,
+        position.offset(),
+        Skip.UNKNOWN,
+        Skip.Cause.FILE_LOST,
+        problem,
+        "giving up the rest of the file");
   }
 
-  Skip upTo(long offset, String problem) {
+  Skip upTo(long offset, Skip.Cause cause, String problem) {
     long from = position.offset();
     long count = offset > from ? offset - from : Skip.UNKNOWN;
-    return new Skip(path, Math.min(from, offset), count, problem, "continuing at offset " + offset);
+    return new Skip(
+        path, Math.min(from, offset), count, cause, problem, "continuing at offset " + offset);
   }
 
   /** Describes the skip from a position that has not survived to where the reader can resume. */
@@ -26,6 +32,7 @@ record Skips(String path, Position position) {
         path,
         loss.doubtStart(),
         count > 0 ? count : Skip.UNKNOWN,
+        Skip.Cause.POSITION_LOST,
         path + " was read up to offset " + position.beforeCut().offset() + describe(loss),
         "continuing at offset " + loss.resume());
   }
@@ -58,7 +65,7 @@ record Skips(String path, Position position) {
             + ", but was truncated, or changed by a restore or a failover, so it can be read only"
             + " up to offset "
             + left;
-    return new Skip(path, left, bound - left, problem, "ending there");
+    return new Skip(path, left, bound - left, Skip.Cause.SHORTENED, problem, "ending there");
   }
 
   String recordThat(String problem) {

@@ -2,6 +2,7 @@ package io.oncefs.client.session.context;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.common.AppendSizeEstimator;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.PendingOperations;
@@ -63,6 +64,11 @@ public record ClientContext(
     return Failures.within(allowedNanos, settings.requestNanos());
   }
 
+  /** Returns the reason of a timeout that {@link #within} describes. */
+  public Reason timeout(long allowedNanos) {
+    return Failures.timeout(allowedNanos, settings.requestNanos());
+  }
+
   /**
    * Adds a primary's problem to the timeout of the request to the masters that followed it. The
    * primary may have used up the time, so that timeout alone would blame healthy masters. Other
@@ -75,14 +81,15 @@ public record ClientContext(
       return failure;
     }
     return Failure.of(
-        failure.kind(),
-        "no answer "
-            + within(allowedNanos)
-            + "; the primary failed: "
-            + problem
-            + "; the next request to the masters failed too: "
-            + failure.message(),
-        failure.detail());
+            failure.kind(),
+            "no answer "
+                + within(allowedNanos)
+                + "; the primary failed: "
+                + problem
+                + "; the next request to the masters failed too: "
+                + failure.message(),
+            failure.detail())
+        .because(timeout(allowedNanos));
   }
 
   public long seed() {

@@ -74,12 +74,13 @@ public final class OpenChunkCall<R extends ChunkReply> {
     if (remaining <= 0) {
       fail(
           Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              chunkId()
-                  + " not answered "
-                  + context.within(deadlineNanos - beganNanos)
-                  + ": "
-                  + lastProblem));
+                  Failure.Kind.UNAVAILABLE,
+                  chunkId()
+                      + " not answered "
+                      + context.within(deadlineNanos - beganNanos)
+                      + ": "
+                      + lastProblem)
+              .because(context.timeout(deadlineNanos - beganNanos)));
       return;
     }
     context.call(

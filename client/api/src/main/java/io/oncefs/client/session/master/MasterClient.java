@@ -2,6 +2,7 @@ package io.oncefs.client.session.master;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.StallReporter;
 import io.oncefs.common.Backoff;
@@ -539,7 +540,8 @@ public final class MasterClient {
               + "; last problem: "
               + lastProblem
               + "; see `oncefs raft status`";
-      answer.completeExceptionally(new OperationFailed(Failure.of(kind, message)));
+      Reason reason = Failures.timeout(deadlineNanos - beganNanos, requestNanos);
+      answer.completeExceptionally(new OperationFailed(Failure.of(kind, message).because(reason)));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.oncefs.client.session.read;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.read.ChunkLocationCache.CachedChunk;
@@ -382,14 +383,15 @@ final class ReplicaRead {
     if (tooLate || (lost && corruptRounds >= ROUNDS_IF_CORRUPT)) {
       fail(
           Failure.of(
-              lost ? Failure.Kind.CORRUPT : Failure.Kind.UNAVAILABLE,
-              "no replica could serve offset "
-                  + offset
-                  + " of "
-                  + source.chunks().file()
-                  + (tooLate ? " " + context.within(context.settings().requestNanos()) : "")
-                  + ": "
-                  + describeProblems()));
+                  lost ? Failure.Kind.CORRUPT : Failure.Kind.UNAVAILABLE,
+                  "no replica could serve offset "
+                      + offset
+                      + " of "
+                      + source.chunks().file()
+                      + (tooLate ? " " + context.within(context.settings().requestNanos()) : "")
+                      + ": "
+                      + describeProblems())
+              .because(tooLate ? Reason.Plain.REQUEST_TIMEOUT : Reason.Plain.NONE));
     } else {
       context.stalls().onRetry(describeProblems(), bytes);
       problems.clear();

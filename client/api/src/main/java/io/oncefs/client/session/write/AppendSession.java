@@ -148,6 +148,7 @@ public final class AppendSession {
   private static Failure notWritten(Failure failure) {
     return failure.isTransient()
         ? Failure.of(Failure.Kind.UNAVAILABLE, "not written: " + failure.message())
+            .because(failure.reason())
         : failure;
   }
 

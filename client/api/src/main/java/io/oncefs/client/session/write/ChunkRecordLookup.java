@@ -2,6 +2,7 @@ package io.oncefs.client.session.write;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.OpenChunkCall;
@@ -147,13 +148,14 @@ final class ChunkRecordLookup {
     if (context.now() >= deadlineNanos) {
       fail(
           Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              "no replica of "
-                  + request.chunk()
-                  + " answered "
-                  + context.within(context.settings().requestNanos())
-                  + ": "
-                  + lastProblem));
+                  Failure.Kind.UNAVAILABLE,
+                  "no replica of "
+                      + request.chunk()
+                      + " answered "
+                      + context.within(context.settings().requestNanos())
+                      + ": "
+                      + lastProblem)
+              .because(Reason.Plain.REQUEST_TIMEOUT));
       return;
     }
     context.stalls().onRetry(lastProblem, answer);

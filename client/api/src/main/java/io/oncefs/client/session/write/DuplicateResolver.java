@@ -3,6 +3,7 @@ package io.oncefs.client.session.write;
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.RecordKind;
@@ -88,11 +89,12 @@ final class DuplicateResolver {
                 context.fail(
                     ticket.outcome(),
                     unknown(
-                        sequence,
-                        "it was not found "
-                            + context.within(context.settings().requestNanos())
-                            + (isFence(ifAbsent) ? "" : "; " + ifAbsent.message()),
-                        ifAbsent)));
+                            sequence,
+                            "it was not found "
+                                + context.within(context.settings().requestNanos())
+                                + (isFence(ifAbsent) ? "" : "; " + ifAbsent.message()),
+                            ifAbsent)
+                        .because(Reason.Plain.REQUEST_TIMEOUT)));
   }
 
   /**

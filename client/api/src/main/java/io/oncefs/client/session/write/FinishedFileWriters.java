@@ -1,6 +1,7 @@
 package io.oncefs.client.session.write;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.ReplicaRound;
 import io.oncefs.common.AttemptTimeout;
@@ -97,13 +98,14 @@ public final class FinishedFileWriters {
       context.fail(
           row,
           Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              "the writers of "
-                  + file
-                  + " could not be read "
-                  + context.within(context.settings().requestNanos())
-                  + ": "
-                  + problem));
+                  Failure.Kind.UNAVAILABLE,
+                  "the writers of "
+                      + file
+                      + " could not be read "
+                      + context.within(context.settings().requestNanos())
+                      + ": "
+                      + problem)
+              .because(Reason.Plain.REQUEST_TIMEOUT));
     }
   }
 }

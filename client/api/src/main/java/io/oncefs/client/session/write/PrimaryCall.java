@@ -135,8 +135,9 @@ final class PrimaryCall<R extends ChunkReply> {
     if (now >= deadlineNanos) {
       fail(
           Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              "no answer " + context.within(deadlineNanos - beganNanos) + ": " + lastProblem));
+                  Failure.Kind.UNAVAILABLE,
+                  "no answer " + context.within(deadlineNanos - beganNanos) + ": " + lastProblem)
+              .because(context.timeout(deadlineNanos - beganNanos)));
     } else if (retryPolicy.retryNanos() > now) {
       long pause = Math.min(retryPolicy.retryNanos(), deadlineNanos) - now;
       context.loop().after(pause, () -> sendWhenDue(to));

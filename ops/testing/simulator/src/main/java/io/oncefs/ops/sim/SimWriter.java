@@ -10,7 +10,9 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.history.NumberedRecord;
 import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.Check;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -254,6 +256,9 @@ final class SimWriter {
 
   private void acknowledged(AppendSession appender, NumberedRecord record, Appended done) {
     end = done.offset() + done.length();
+    if (!named) {
+      run.checks().complete(Check.UNNAMED_APPEND);
+    }
     if (named && !assignsSequences() && !run.history().isNewOffset(path, done.offset())) {
       run.anomaly(record + " was acknowledged at " + done.offset() + ", as another append was");
     }
@@ -279,7 +284,11 @@ final class SimWriter {
       }
       case WRITER_FENCED, WRITER_EXPIRED, OUT_OF_SEQUENCE -> {
         if (reused != null && failure.kind() != Failure.Kind.WRITER_FENCED) {
-          // A late record of an earlier appender came first, or the idle writer has expired.
+          run.checks()
+              .excuse(
+                  failure.kind() == Failure.Kind.WRITER_EXPIRED
+                      ? Excuse.REUSED_WRITER_EXPIRED
+                      : Excuse.REUSED_WRITER_OVERTAKEN);
           run.history().refused(record, run.cluster().scheduler.nowNanos());
         } else if (!named) {
           run.anomaly(

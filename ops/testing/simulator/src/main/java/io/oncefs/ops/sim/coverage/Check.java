@@ -3,6 +3,8 @@ package io.oncefs.ops.sim.coverage;
 /** Names a check that cannot always be completed. {@link Excuse} lists the permitted reasons. */
 public enum Check {
   READ("a read returned bytes, which were compared with the file"),
+  UNNAMED_APPEND(
+      "an unnamed writer's append was stored, and not refused as expired or out of sequence"),
   UNDELETED_FILE("an undeleted file was compared with the outcomes of its appends"),
   REPLICA_BYTES("a sealed replica was compared with its file"),
   VANISHED_REPLICA("a replica vanished, and was replaced"),

@@ -6,6 +6,15 @@ package io.oncefs.ops.sim.coverage;
  */
 public enum Excuse {
   READ_FAILED(Check.READ, 50, "a read failed; a fault or an edit must explain that"),
+  REUSED_WRITER_OVERTAKEN(
+      Check.UNNAMED_APPEND,
+      5,
+      "a late record of an earlier appender with the same id came first; the refused record must"
+          + " never be stored"),
+  REUSED_WRITER_EXPIRED(
+      Check.UNNAMED_APPEND,
+      5,
+      "the file had forgotten a reused id; the refused record must never be stored"),
   UNDELETE_FAILED(Check.UNDELETED_FILE, 50, "a call failed; the run must have had faults"),
   UNDELETE_INTERRUPTED(
       Check.UNDELETED_FILE, 75, "the client was restarted; the run must have had faults"),

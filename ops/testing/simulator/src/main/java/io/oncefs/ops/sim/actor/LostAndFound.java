@@ -58,19 +58,17 @@ public final class LostAndFound {
     return new LostAndFound(files);
   }
 
-  /** Returns whether the directory has bytes that a salvage has cut from the file at this path. */
-  public static boolean hasCutOf(SimCluster cluster, String path) {
+  /** Returns whether the directory has bytes that a salvage has cut from a file. */
+  public static boolean hasCutOf(SimCluster cluster, FileId file) {
     Optional<FileId> directory = cluster.fileAt(PATH);
-    Optional<FileId> file = cluster.fileAt(path);
     return directory.isPresent()
-        && file.isPresent()
         && cluster.read(rows ->
             new FileTree(rows)
                 .children(directory.get(), "", Integer.MAX_VALUE).stream()
                     .flatMap(each ->
                         Stream.ofNullable(rows.rows(NamespaceTables.SALVAGED).get(each.id())))
-                    .anyMatch(each ->
-                        each.kind() == SalvageRow.Kind.CUT && each.origin().equals(file.get())));
+                    .anyMatch(
+                        each -> each.kind() == SalvageRow.Kind.CUT && each.origin().equals(file)));
   }
 
   public boolean contains(byte[] bytes) {

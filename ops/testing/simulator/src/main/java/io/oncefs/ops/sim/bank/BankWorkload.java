@@ -88,7 +88,7 @@ public final class BankWorkload extends SwitchableWorkload {
   }
 
   private Branch addBranch(SimCluster site) {
-    Branch branch = new Branch(new ArrayList<>(), new HashMap<>(), new DecisionOracle(this));
+    Branch branch = new Branch(new ArrayList<>(), new HashMap<>(), new DecisionOracle(this, site));
     branches.put(site, branch);
     observe(site, (command, outcome) -> logged(branch, command, outcome));
     return branch;

@@ -1,10 +1,13 @@
 package io.oncefs.ops.sim.bank;
 
+import io.oncefs.common.FileId;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.master.model.command.RoundMember;
+import io.oncefs.ops.sim.actor.CommitObstacles;
 import io.oncefs.ops.sim.actor.LostAndFound;
+import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange.Concat;
@@ -24,6 +27,7 @@ import java.util.Set;
 final class DecisionOracle {
 
   private final BankWorkload bank;
+  private final SimCluster site;
   private final Map<Long, State> decisions = new HashMap<>();
 
   /** The undecided transactions that have a part for the journal. */
@@ -45,8 +49,9 @@ final class DecisionOracle {
 
   private boolean restored;
 
-  DecisionOracle(BankWorkload bank) {
+  DecisionOracle(BankWorkload bank, SimCluster site) {
     this.bank = bank;
+    this.site = site;
   }
 
   /** Returns the action that takes the oracle back to its present state. */
@@ -136,17 +141,18 @@ final class DecisionOracle {
     boolean bySwitchover = refused.code() == Code.READ_ONLY && bank.switches();
     boolean byRestore =
         (refused.code() == Code.UNAVAILABLE && restored)
-            || (refused.message().contains("was truncated") && bank.cluster.rollback.hasHappened())
-            || (restored && isForCutBySalvage(refused))
+            || CommitObstacles.truncatedTarget(site, commit.transaction(), refused)
+                .filter(this::isCutByRestore)
+                .isPresent()
             || (refused.code() == Code.NOT_FOUND && forgotten.contains(commit.transaction()));
     return bank.checks().excuseIf(bySwitchover, Excuse.REFUSED_BY_SWITCHOVER)
         || bank.checks().excuseIf(byRestore, Excuse.FAILED_BY_RESTORE);
   }
 
   /** A salvage cuts off an undecided commit even if the restore has lost no log entry. */
-  private boolean isForCutBySalvage(Result.Refused refused) {
-    int end = refused.message().indexOf(" was truncated");
-    return end > 0 && LostAndFound.hasCutOf(bank.cluster, refused.message().substring(0, end));
+  private boolean isCutByRestore(FileId target) {
+    return bank.cluster.rollback.hasHappened()
+        || (restored && LostAndFound.hasCutOf(bank.cluster, target));
   }
 
   private CoverageProbe probe(CommitTransaction commit, Result.Refused refused) {
@@ -154,7 +160,8 @@ final class DecisionOracle {
       return CoverageProbe.TRANSFER_OVERTAKEN;
     }
     bank.require(
-        refused.code() == Code.INVALID || refused.message().contains("is prepared"),
+        refused.code() == Code.INVALID
+            || CommitObstacles.isOutOfOrder(site, commit.transaction(), refused),
         commit,
         "was refused without a reason:",
         refused);

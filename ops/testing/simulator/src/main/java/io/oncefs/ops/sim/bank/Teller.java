@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim.bank;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.NamedTransactions;
 import io.oncefs.common.FileId;
@@ -129,7 +130,7 @@ final class Teller extends BankActor {
   private boolean isUnprovable(Failure failure) {
     return bank.checks()
         .excuseIf(
-            failure.message().contains("may have taken back")
+            failure.reason() == Reason.Plain.COMMITS_REPLACED
                 && site().read(rows -> new ChunkIndex(rows).hasRestoredChunks()),
             Excuse.OVERTAKEN_AFTER_RESTORE);
   }

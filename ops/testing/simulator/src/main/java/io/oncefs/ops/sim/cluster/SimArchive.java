@@ -126,10 +126,7 @@ public final class SimArchive {
             (state, entry) -> state.apply(entry.position(), entry.commands().toBytes()))) {
       ArchiveReader.Result read =
           ArchiveReader.read(new KeyedMemoryArchive(store, keyFiles::allSecrets), archived);
-      Checks.invariant(
-          read.problems().stream().allMatch(each -> each.startsWith("the entries from")),
-          "the archive has %s",
-          read.problems());
+      Checks.invariant(!read.hasDamage(), "the archive is damaged: %s", read);
       int entries = (int) read.position().index() + 1;
       Checks.invariant(
           contentOf(archived.tables()).equals(contentOf(replay(entries))),

@@ -9,6 +9,7 @@ import io.oncefs.client.consume.cursor.ConsumerSession;
 import io.oncefs.client.consume.cursor.CursorSettings;
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
@@ -22,8 +23,10 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
+import io.oncefs.master.model.command.Outcome;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.actor.CommitObstacles;
 import io.oncefs.ops.sim.actor.LostAndFound;
 import io.oncefs.ops.sim.actor.PromotedCopy;
 import io.oncefs.ops.sim.actor.SwitchableWorkload;
@@ -36,6 +39,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileStatus;
@@ -52,8 +56,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,9 +85,6 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   private static final int SKIPPING_READER = -2;
 
   private static final int FAILURES_MAX = 100;
-  private static final String NO_POSITION = "holds no position";
-  private static final Pattern TRUNCATED_OUTPUT =
-      Pattern.compile("(/\\S+) was truncated during the transaction");
 
   final Records records;
   final RestoreExcuses excuses;
@@ -97,6 +96,9 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   private final SplittableRandom random;
   private final Pipeline source;
   private final StaleCommitRace race = new StaleCommitRace();
+
+  /** The truncated file for which each transaction's commit was refused. */
+  private final Map<Long, FileId> truncatedTargets = new HashMap<>();
 
   /** The name of the log that each label was made for. */
   private final Map<String, String> logsByLabel = new HashMap<>();
@@ -146,6 +148,17 @@ public final class ConsumerWorkload extends SwitchableWorkload {
     observe(race::logged);
     observe((command, outcome) -> noteCreation(command, outcome.result()));
     observe((command, outcome) -> noteRename(command, outcome.result()));
+    observe(this::noteRefusedCommit);
+  }
+
+  private void noteRefusedCommit(Command command, Outcome outcome) {
+    if (command instanceof Command.Change logged
+        && logged.change() instanceof TransactionChange.CommitTransaction commit
+        && outcome.result() instanceof Result.Refused refused
+        && !outcome.repeated()) {
+      CommitObstacles.truncatedTarget(cluster, commit.transaction(), refused)
+          .ifPresent(target -> truncatedTargets.put(commit.transaction(), target));
+    }
   }
 
   private void noteRename(Command command, Result result) {
@@ -302,7 +315,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
    * Returns whether a failure reports a lost position, and checks that there is a reason for it.
    */
   boolean isLoss(Failure failure, boolean promoted) {
-    String name = Losses.fileIn(failure.message());
+    String name = Losses.fileOf(failure);
     Optional<Log> log = logs.stream().filter(each -> each.name.equals(name)).findAny();
     boolean justified;
     switch (failure.kind()) {
@@ -327,8 +340,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
                   || (promoted && setAside.contains(name))
                   || wasTakenBack(name)
                   || excuseSecondCreation(name)
-                  || ((promoted || switches())
-                      && Losses.renamedCopyIn(failure.message()).isPresent());
+                  || ((promoted || switches()) && Losses.renamedCopyOf(failure).isPresent());
       default -> {
         return false;
       }
@@ -370,8 +382,12 @@ public final class ConsumerWorkload extends SwitchableWorkload {
    * that loses no entry still cuts off an undecided round, and keeps it in /lost+found.
    */
   private boolean excuseRollback(Failure failure) {
-    Matcher truncated = TRUNCATED_OUTPUT.matcher(failure.message());
-    boolean cut = truncated.find() && LostAndFound.hasCutOf(cluster, truncated.group(1));
+    FileId truncated =
+        failure.kind() == Failure.Kind.PRECONDITION_FAILED
+                && failure.reason() instanceof Reason.CommitAborted aborted
+            ? truncatedTargets.get(aborted.transaction())
+            : null;
+    boolean cut = truncated != null && LostAndFound.hasCutOf(cluster, truncated);
     boolean shorter = cluster.rollback.hasHappened() && failure.kind() == Failure.Kind.ROLLED_BACK;
     return checks().excuseIf(cut || shorter, Excuse.FAILED_BY_RESTORE);
   }
@@ -421,7 +437,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
    * A consumer cannot continue on a mirror if its source trimmed the cursor before it was copied.
    */
   private boolean lacksCursor(Failure failure, Pipeline copy, ClusterSession session) {
-    return failure.message().contains(NO_POSITION)
+    return failure.reason() == Reason.Plain.NO_POSITION
         && new CopyCheck(this, copy, session, run).status(copy.cursor()).firstOffset() > 0;
   }
 
@@ -429,7 +445,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   boolean excuseCursorOnOldSource(SimCluster site, Failure failure) {
     boolean applies =
         switches()
-            && failure.message().contains(NO_POSITION)
+            && failure.reason() == Reason.Plain.NO_POSITION
             && site.read(this::hasTrimmedCopyOfCursor);
     return checks().excuseIf(applies, Excuse.CURSOR_BEHIND_ON_OLD_SOURCE);
   }

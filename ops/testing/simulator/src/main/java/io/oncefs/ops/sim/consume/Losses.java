@@ -1,6 +1,8 @@
 package io.oncefs.ops.sim.consume;
 
 import io.oncefs.client.consume.Skip;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,11 +14,6 @@ import java.util.regex.Pattern;
 /** What the consumer's operator was told when skipping lost positions, by the files' names. */
 final class Losses {
   private static final Pattern FILE = Pattern.compile("/(log\\d+|pieces)\\b");
-  private static final Pattern RENAMED =
-      Pattern.compile("(/\\S+) was read on another cluster, .* If (/\\S+) is its copy");
-
-  /** A renamed copy that a consumer cannot recognize, because it has the id of its original. */
-  record RenamedCopy(String path, String formerPath) {}
 
   private record Range(String file, long from, long to) {
     boolean contains(String name, long offset) {
@@ -30,17 +27,29 @@ final class Losses {
   private final Set<String> cut = new HashSet<>();
   private final Set<String> removed = new HashSet<>();
 
-  /** Returns the name of the input that a message is about, or the empty string. */
-  static String fileIn(String message) {
-    Matcher file = FILE.matcher(message);
+  /** Returns the name of the input that a failure is about, or the empty string. */
+  static String fileOf(Failure failure) {
+    return switch (failure.reason()) {
+      case Reason.InputLost lost -> fileIn(lost.path());
+      case Reason.InputRenamed renamed -> fileIn(renamed.path());
+      case Reason.CommitAborted _, Reason.Plain _ -> "";
+    };
+  }
+
+  /** Returns the name of the input in a path, or the empty string. */
+  static String fileIn(String path) {
+    Matcher file = FILE.matcher(path);
     return file.find() ? file.group(1) : "";
   }
 
-  /** Returns the file that a message asks to rename back, if it really is the missing input. */
-  static Optional<RenamedCopy> renamedCopyIn(String message) {
-    Matcher paths = RENAMED.matcher(message);
-    return paths.find() && fileIn(paths.group(1)).equals(fileIn(paths.group(2)))
-        ? Optional.of(new RenamedCopy(paths.group(2), paths.group(1)))
+  /**
+   * Returns the file that a failure asks to rename back, if it really is the missing input. A
+   * consumer cannot recognize it, because it has the id of its original.
+   */
+  static Optional<Reason.InputRenamed> renamedCopyOf(Failure failure) {
+    return failure.reason() instanceof Reason.InputRenamed renamed
+            && fileIn(renamed.path()).equals(fileIn(renamed.candidate()))
+        ? Optional.of(renamed)
         : Optional.empty();
   }
 
@@ -55,15 +64,14 @@ final class Losses {
   }
 
   void add(Skip skip) {
-    String message = skip.problem();
-    Range range = new Range(fileIn(message), skip.offset(), skip.offset() + skip.length());
-    if (message.contains("were trimmed")) {
-      trims.add(range);
-    } else if (message.contains("was read up to offset")) {
-      cut.add(range.file());
-      doubts.add(range);
-    } else {
-      removed.add(range.file());
+    Range range = new Range(fileIn(skip.path()), skip.offset(), skip.offset() + skip.length());
+    switch (skip.cause()) {
+      case TRIMMED -> trims.add(range);
+      case POSITION_LOST -> {
+        cut.add(range.file());
+        doubts.add(range);
+      }
+      case SHORTENED, RESTORED, FILE_LOST, MALFORMED -> removed.add(range.file());
     }
   }
 

@@ -61,10 +61,10 @@ record Pipeline(
 
   /** Does what an operator would after a lost position: renames a file back, or skips the loss. */
   CompletableFuture<?> remedy(ClusterSession session, Failure failure) {
-    return Losses.renamedCopyIn(failure.message())
+    return Losses.renamedCopyOf(failure)
         .<CompletableFuture<?>>map(copy ->
             session.change(
-                id -> new MasterRequest.Rename(id, copy.path(), copy.formerPath(), false),
+                id -> new MasterRequest.Rename(id, copy.candidate(), copy.path(), false),
                 MasterReply.Status.class))
         .orElseGet(() -> skipLosses(session));
   }

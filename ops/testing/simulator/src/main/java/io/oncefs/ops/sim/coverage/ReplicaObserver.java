@@ -71,7 +71,8 @@ final class ReplicaObserver {
     counts.hitIf(
         reply instanceof Refused repeat
             && request instanceof ChunkRequest.UploadImage
-            && repeat.message().endsWith("was already begun"),
+            && repeat.code() == Refused.Code.UNAVAILABLE
+            && repeat.detail() == ChunkRequest.TierTask.ALREADY_BEGUN,
         CoverageProbe.IMAGE_REPEATED);
     counts.hitIf(
         reply instanceof Refused

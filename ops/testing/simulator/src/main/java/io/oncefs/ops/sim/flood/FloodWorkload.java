@@ -174,14 +174,17 @@ public final class FloodWorkload extends ActorWorkload {
   /** An admitted append that waits too long, as in an outage of the masters, has the same code. */
   private static boolean hasWaitedTooLong(Object reply) {
     return reply instanceof ChunkReply.Refused refused
-        && refused.message().contains("is waiting for its writer table");
+        && refused.code() == ChunkReply.Refused.Code.OVERLOADED
+        && refused.detail() == ChunkReply.Refused.WAITED_TOO_LONG;
   }
 
   private static boolean isOverload(Object reply) {
     return (reply instanceof ChunkReply.Refused refused
             && refused.code() == ChunkReply.Refused.Code.OVERLOADED
             && !hasWaitedTooLong(reply))
-        || (reply instanceof MasterReply.Failed failed && failed.message().contains("overloaded"));
+        || (reply instanceof MasterReply.Failed failed
+            && failed.code() == MasterReply.Failed.Code.UNAVAILABLE
+            && failed.detail() == MasterReply.Failed.SHARE_FULL);
   }
 
   @Override

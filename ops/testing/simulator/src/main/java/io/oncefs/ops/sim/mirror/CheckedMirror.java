@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim.mirror;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Reason;
 import io.oncefs.client.mirror.MirrorSettings;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
@@ -193,8 +194,8 @@ final class CheckedMirror {
   void requireActivity(Activity... allowed) {
     MirrorStatus status = status();
     boolean differs = !List.of(allowed).contains(status.activity());
-    boolean timedOut = differs && status.problem().contains("within the request timeout");
-    boolean copyFailed = differs && status.problem().contains("cannot copy ");
+    boolean timedOut = differs && shows(status, Reason.Plain.REQUEST_TIMEOUT);
+    boolean copyFailed = differs && shows(status, Reason.Plain.FILE_NOT_COPIED);
     run.checks()
         .completeUnless(
             timedOut || copyFailed,
@@ -212,6 +213,10 @@ final class CheckedMirror {
               + ": "
               + status);
     }
+  }
+
+  private boolean shows(MirrorStatus status, Reason reason) {
+    return processes.stream().anyMatch(each -> each.problems().reasonOf(status).equals(reason));
   }
 
   /** Returns the earlier status if no heartbeat arrives in time. */

@@ -56,7 +56,7 @@ public final class LiveSwitchover extends Disruption {
   private long dueNanos;
 
   private @Nullable SimHost command;
-  private String refusal = "";
+  private @Nullable Failure refusal;
 
   /**
    * @param second a cluster that has not started
@@ -162,7 +162,7 @@ public final class LiveSwitchover extends Disruption {
   }
 
   private void onRefused(Failure failure) {
-    refusal = failure.toString();
+    refusal = failure;
     dueNanos = cluster.scheduler.nowNanos();
   }
 
@@ -201,8 +201,7 @@ public final class LiveSwitchover extends Disruption {
         + workload.root
         + " is "
         + state
-        + "; last refusal: "
-        + refusal
+        + (refusal == null ? "" : "; last refusal: " + refusal)
         + "; mirror process: "
         + target.mirror().state();
   }

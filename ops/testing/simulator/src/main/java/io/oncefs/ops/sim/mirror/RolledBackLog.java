@@ -135,7 +135,7 @@ final class RolledBackLog extends Script {
                 Failure failure = OperationFailed.failureOf(thrown);
                 return mayBeUnknown && failure.kind() == Failure.Kind.RECORD_TRIMMED
                     ? ""
-                    : failure.toString();
+                    : "with " + failure;
               }
               return found.filter(each -> isAnswerFor(record, each)).isPresent()
                   ? ""

@@ -20,6 +20,7 @@ final class SimMirror {
   private final MirrorSettings settings;
   private final ActorWorkload.Run run;
   private final FaultHandler faults;
+  private final ReportedProblems problems = new ReportedProblems();
   private @Nullable SimHost host;
   private boolean begun;
   private boolean stopped;
@@ -86,7 +87,7 @@ final class SimMirror {
                   atTarget.session(),
                   message -> lastMessage = message,
                   message -> lastMessage = message)
-              .start()
+              .start(problems::add)
               .whenComplete((promoted, thrown) -> {
                 lastMessage = "";
                 if (thrown != null && !mayGiveUp) {
@@ -94,6 +95,11 @@ final class SimMirror {
                 }
               });
     }
+  }
+
+  /** Returns what the process has reported, across all its restarts. */
+  ReportedProblems problems() {
+    return problems;
   }
 
   /** Returns what the process has last logged, or nothing if it has ended. */

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * archive.
  */
 class AgeingRun {
+  /** The time in which the sizes are compared. It follows the warm-up. */
   private static final Duration LENGTH =
       Duration.ofMinutes(Long.getLong("oncefs.test.ageing.minutes", 30));
 
@@ -60,6 +61,10 @@ class AgeingRun {
 
   private static final int LOGS = (int) (2_000 * LENGTH.toMinutes() / 30);
   private static final int SAMPLES = 30;
+
+  /** The sizes grow for twice the age: while the first pods write, and until their logs expire. */
+  private static final int WARM_UP_SAMPLES = SAMPLES / 3;
+
   private static final Duration STORAGE_PAUSE = Duration.ofSeconds(7);
   private static final List<String> TREES =
       List.of("/logs/pods", "/logs/locked", "/logs/mirrored", "/logs/cold", "/kafka");
@@ -100,9 +105,9 @@ class AgeingRun {
           List.of(
               every(PodLogs.tickLength(), logs::tick),
               every(PodLogs.tickLength(), () -> produce(producer)));
-      SizeHistory history = new SizeHistory();
+      SizeHistory history = new SizeHistory(WARM_UP_SAMPLES);
       long start = System.nanoTime();
-      for (int i = 1; i <= SAMPLES; i++) {
+      for (int i = 1; i <= WARM_UP_SAMPLES + SAMPLES; i++) {
         SizeSample sample = watchStorage(east, west, start + LENGTH.toNanos() * i / SAMPLES);
         for (Future<?> each : ticking) {
           if (each.isDone()) {
@@ -246,7 +251,7 @@ class AgeingRun {
     }
   }
 
-  /** The faults come early, because a restart would hide the growth of a heap. */
+  /** The faults come during the warm-up, because a restart would hide the growth of a heap. */
   private static void injectFault(int sample, LiveCluster cluster) throws Exception {
     if (sample == SAMPLES / 10) {
       cluster.kill(cluster.leader());

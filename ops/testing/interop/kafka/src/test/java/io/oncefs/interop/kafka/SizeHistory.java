@@ -1,6 +1,7 @@
 package io.oncefs.interop.kafka;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,9 +9,12 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/** Holds samples of many sizes, and finds the sizes that do not level off. */
+/**
+ * Holds samples of many sizes, and finds the sizes that do not level off. It divides the samples
+ * after the warm-up into thirds, and compares the last third with each of the other two.
+ */
 final class SizeHistory {
-  /** The last third may exceed the middle third by this share. */
+  /** A mean may grow by this share from one third to the next. */
   private static final double GROWTH_MAX = 0.1;
 
   /**
@@ -36,20 +40,36 @@ final class SizeHistory {
 
   record Size(String name, Unit unit) {}
 
+  /** The result of a comparison, from the best to the worst. */
+  private enum Verdict {
+    LEVEL,
+    NOISE,
+    GROWING
+  }
+
+  private final int warmUpSamples;
   private final List<Map<Size, Long>> samples = new ArrayList<>();
+
+  /**
+   * @param warmUpSamples the number of first samples in which every size may still grow
+   */
+  SizeHistory(int warmUpSamples) {
+    this.warmUpSamples = warmUpSamples;
+  }
 
   /** Adds the next sample. A size that it lacks is zero. */
   void add(Map<Size, Long> sample) {
     samples.add(Map.copyOf(sample));
   }
 
-  /** Returns the mean of a size in the first (0), middle (1) or last (2) third of the samples. */
+  /** Returns the mean of a size in the first (0), middle (1) or last (2) third. */
   double mean(Size size, int third) {
     return values(size, third).average().orElseThrow();
   }
 
   private DoubleStream values(Size size, int third) {
-    return samples.subList(samples.size() * third / 3, samples.size() * (third + 1) / 3).stream()
+    List<Map<Size, Long>> judged = samples.subList(warmUpSamples, samples.size());
+    return judged.subList(judged.size() * third / 3, judged.size() * (third + 1) / 3).stream()
         .mapToDouble(each -> each.getOrDefault(size, 0L));
   }
 
@@ -61,14 +81,28 @@ final class SizeHistory {
         .toList();
   }
 
-  private boolean exceedsShare(Size size) {
-    return mean(size, 2) > mean(size, 1) * (1 + GROWTH_MAX);
+  private Verdict verdict(Size size) {
+    return Collections.max(List.of(compareWith(size, 0), compareWith(size, 1)));
   }
 
-  private boolean isNoise(Size size) {
-    double excess = mean(size, 2) - mean(size, 1) * (1 + GROWTH_MAX);
-    return mean(size, 2) - mean(size, 1) <= size.unit().noise
-        || excess <= STANDARD_ERRORS * Math.hypot(standardError(size, 1), standardError(size, 2));
+  /** Compares the last third with an earlier one. */
+  private Verdict compareWith(Size size, int third) {
+    double earlier = mean(size, third);
+    double last = mean(size, 2);
+    double excess = last - earlier * Math.pow(1 + GROWTH_MAX, 2 - third);
+    if (excess <= 0) {
+      return Verdict.LEVEL;
+    }
+    if (last - earlier <= size.unit().noise) {
+      return Verdict.NOISE;
+    }
+    // A large scatter could hide any growth. A queue also falls back to its earlier mean.
+    if (last >= 2 * earlier
+        && values(size, 2).allMatch(each -> each > earlier + size.unit().noise)) {
+      return Verdict.GROWING;
+    }
+    double error = Math.hypot(standardError(size, third), standardError(size, 2));
+    return excess <= STANDARD_ERRORS * error ? Verdict.NOISE : Verdict.GROWING;
   }
 
   /**
@@ -94,12 +128,12 @@ final class SizeHistory {
 
   /** Describes the sizes that still grow. */
   List<String> growing() {
-    return describe(sizes().stream().filter(each -> exceedsShare(each) && !isNoise(each)));
+    return describe(sizes().stream().filter(each -> verdict(each) == Verdict.GROWING));
   }
 
   /** Describes the sizes that pass only because their growth counts as noise. */
   List<String> excused() {
-    return describe(sizes().stream().filter(each -> exceedsShare(each) && isNoise(each)));
+    return describe(sizes().stream().filter(each -> verdict(each) == Verdict.NOISE));
   }
 
   /** Describes every size. */

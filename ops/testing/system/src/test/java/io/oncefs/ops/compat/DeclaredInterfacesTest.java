@@ -97,7 +97,11 @@ class DeclaredInterfacesTest {
   void configurationKeys() throws Exception {
     Listing.named("config")
         .assertMatches(
-            ConfigFactory.parseResources("reference.conf").resolve().withOnlyPath("oncefs").entrySet().stream()
+            ConfigFactory.parseResources("reference.conf")
+                .resolve()
+                .withOnlyPath("oncefs")
+                .entrySet()
+                .stream()
                 .map(entry -> entry.getKey())
                 .toList());
   }

@@ -432,7 +432,7 @@
           <configuration>
             <argLine>-Xmx${test.heap} ${test.vm} ${test.access} ${test.pool} -Djava.io.tmpdir=${project.build.directory} -Doncefs.test.process=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <excludedEnvironmentVariables>XDG_DATA_HOME,${hidden.variables}</excludedEnvironmentVariables>
+            <excludedEnvironmentVariables>${hidden.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <!-- Tells CpuReport which test process has started a server. -->
               <TEST_FORK>${project.basedir}:${surefire.forkNumber}</TEST_FORK>
@@ -457,7 +457,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>
-            <excludedEnvironmentVariables>XDG_DATA_HOME,${hidden.variables}</excludedEnvironmentVariables>
+            <excludedEnvironmentVariables>${hidden.variables}</excludedEnvironmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -663,8 +663,9 @@
             </goals>
             <configuration>
               <name>hidden.variables</name>
-              <value>properties ${session.systemProperties}</value>
-              <regex>(?s).*?env\.((?:AWS|ONCEFS|VAULT)_\w*)=|.+</regex>
+              <!-- The last match keeps the list from ending in an empty name, which Surefire does not accept. -->
+              <value>${session.systemProperties} env.ONCEFS_CONFIG=XDG_DATA_HOME</value>
+              <regex>(?s).*?env\.((?:AWS|ONCEFS|VAULT)_\w*)=</regex>
               <replacement>$1,</replacement>
             </configuration>
           </execution>

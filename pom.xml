@@ -106,6 +106,11 @@
     <!-- JUnit tags that do not run. The profiles "fixed", "long" and "full" change it. -->
     <excludedGroups>long,full</excludedGroups>
 
+    <!-- Keeps the tests from using the developer's own cluster, even if no lifecycle has set hidden.variables. -->
+    <hidden.always>ONCEFS_CONFIG,ONCEFS_CLUSTER,ONCEFS_MASTERS,ONCEFS_TLS_DIR,ONCEFS_LAUNCHER,XDG_DATA_HOME</hidden.always>
+    <!-- A pattern for the variables that a module sets for its tests. Hiding them would remove the module's values too. -->
+    <test.variables>NONE</test.variables>
+    <test.timeout-variables>ONCEFS_(?:VOTE_TIMEOUT|MASTER_ELECTION_TIMEOUT_M(?:IN|AX)|CLIENT_APPEND_SILENCE|CLIENT_READ_TIMEOUT)</test.timeout-variables>
     <!-- The clusters of tests outlast the pauses of a busy machine. A test of a timeout sets its own. -->
     <test.vote-timeout>10s</test.vote-timeout>
     <test.client-timeout>20s</test.client-timeout>
@@ -432,7 +437,7 @@
           <configuration>
             <argLine>-Xmx${test.heap} ${test.vm} ${test.access} ${test.pool} -Djava.io.tmpdir=${project.build.directory} -Doncefs.test.process=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <excludedEnvironmentVariables>${hidden.variables}</excludedEnvironmentVariables>
+            <excludedEnvironmentVariables>${hidden.always},_${hidden.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <!-- Tells CpuReport which test process has started a server. -->
               <TEST_FORK>${project.basedir}:${surefire.forkNumber}</TEST_FORK>
@@ -457,7 +462,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>
-            <excludedEnvironmentVariables>${hidden.variables}</excludedEnvironmentVariables>
+            <excludedEnvironmentVariables>${hidden.always},_${hidden.variables}</excludedEnvironmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -663,10 +668,10 @@
             </goals>
             <configuration>
               <name>hidden.variables</name>
-              <!-- The last match keeps the list from ending in an empty name, which Surefire does not accept. -->
-              <value>${session.systemProperties} env.ONCEFS_CONFIG=XDG_DATA_HOME</value>
-              <regex>(?s).*?env\.((?:AWS|ONCEFS|VAULT)_\w*)=</regex>
-              <replacement>$1,</replacement>
+              <!-- The last match takes the rest of the text. -->
+              <value>${session.systemProperties} env.ONCEFS_=</value>
+              <regex>(?s).*?env\.(?!(?:${test.variables})=)((?:AWS|ONCEFS|VAULT)_\w*)=</regex>
+              <replacement>,$1</replacement>
             </configuration>
           </execution>
         </executions>

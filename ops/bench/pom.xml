@@ -16,6 +16,7 @@
   <description>The benchmarks.</description>
 
   <properties>
+    <test.variables>ONCEFS_JAVA_OPTS</test.variables>
     <test.heap>2g</test.heap>
   </properties>
 

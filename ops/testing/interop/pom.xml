@@ -30,6 +30,7 @@
   </modules>
 
   <properties>
+    <test.variables>${test.timeout-variables}</test.variables>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- These modules hold only test code, which may use clocks and threads. -->

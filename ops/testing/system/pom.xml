@@ -16,6 +16,7 @@
   <description>The tests that start clusters or use the release archive. No module depends on it.</description>
 
   <properties>
+    <test.variables>ONCEFS_JAVA_OPTS|${test.timeout-variables}</test.variables>
     <test.heap>2g</test.heap>
     <!-- Most of these tests wait for servers. -->
     <forkCount>3</forkCount>
@@ -217,6 +218,7 @@
           <environmentVariables>
             <!-- Tells CpuReport which test process has started a server. -->
             <TEST_FORK>${project.basedir}:${surefire.forkNumber}</TEST_FORK>
+            <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1</ONCEFS_JAVA_OPTS>
             <ONCEFS_VOTE_TIMEOUT>${test.vote-timeout}</ONCEFS_VOTE_TIMEOUT>
             <ONCEFS_MASTER_ELECTION_TIMEOUT_MIN>${test.election-timeout-min}</ONCEFS_MASTER_ELECTION_TIMEOUT_MIN>
             <ONCEFS_MASTER_ELECTION_TIMEOUT_MAX>${test.election-timeout-max}</ONCEFS_MASTER_ELECTION_TIMEOUT_MAX>

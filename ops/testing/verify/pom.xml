@@ -15,6 +15,10 @@
   <name>OnceFS verification</name>
   <description>Chaos runs, mutants, and the commands of the simulator and the explorer.</description>
 
+  <properties>
+    <test.variables>ONCEFS_JAVA_OPTS</test.variables>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>

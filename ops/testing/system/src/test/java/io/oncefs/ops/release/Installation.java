@@ -176,6 +176,8 @@ final class Installation implements AutoCloseable {
     Path err = root.resolve("err");
     ProcessBuilder builder = new ProcessBuilder(command).directory(work().toFile());
     Map<String, String> environment = builder.environment();
+    // Only the build's long timeouts are passed on.
+    environment.keySet().removeIf(name -> name.matches("ONCEFS_(?!.*(TIMEOUT|SILENCE)).*"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("PATH", directory().resolve("bin") + ":" + System.getenv("PATH"));
     environment.put("XDG_DATA_HOME", work().toString());

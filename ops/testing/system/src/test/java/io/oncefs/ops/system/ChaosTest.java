@@ -50,6 +50,8 @@ class ChaosTest {
                 directory.resolve("report").toString())
             .redirectErrorStream(true)
             .redirectOutput(out.toFile());
+    // The faults must meet the timeouts of production.
+    builder.environment().keySet().removeIf(name -> name.matches("ONCEFS_.*(TIMEOUT|SILENCE).*"));
     builder.environment().put("ONCEFS_LAUNCHER", launcher().toString());
     builder.environment().put("TMPDIR", directory.toString());
     Process run = builder.start();

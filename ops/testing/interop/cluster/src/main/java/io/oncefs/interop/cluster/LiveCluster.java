@@ -279,6 +279,8 @@ public final class LiveCluster implements AutoCloseable {
     command.add(0, Checkout.distribution().resolve("bin/oncefs").toString());
     ProcessBuilder builder = new ProcessBuilder(command);
     Map<String, String> environment = builder.environment();
+    // Only the build's long timeouts are passed on.
+    environment.keySet().removeIf(name -> name.matches("ONCEFS_(?!.*(TIMEOUT|SILENCE)).*"));
     environment.put(
         "JAVA_HOME", System.getProperty("oncefs.test.java", System.getProperty("java.home")));
     environment.put("ONCEFS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");

@@ -149,8 +149,8 @@ public interface Rule {
       Checks.argument(timeout.compareTo(Duration.ZERO) > 0, "it must be greater than 0");
       Checks.argument(
           timeout.compareTo(Duration.ofMinutes(maxMinutes)) <= 0,
-          "the maximum is %s minutes",
-          maxMinutes);
+          "the maximum is %s",
+          maxMinutes == 1 ? "1 minute" : maxMinutes + " minutes");
       if (!warnIfMeantAsSeconds(value, timeout, standard, warn) && timeout.toMillis() < 50) {
         warn.accept("this is so short that a healthy cluster may look unavailable");
       }

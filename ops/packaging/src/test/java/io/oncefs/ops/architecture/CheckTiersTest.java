@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.MatchResult;
@@ -28,6 +29,7 @@ class CheckTiersTest {
   private static final Pattern TEST_PLUGIN =
       Pattern.compile("(?s)maven-(surefire|failsafe)-plugin.*?</plugin>");
   private static final String LONG = "@Tag(\"long\")";
+  private static final String FULL = "@Tag(\"full\")";
   private static final String FIXED = "@Tag(\"fixed\")";
 
   private static String read(String path) throws IOException {
@@ -64,7 +66,9 @@ class CheckTiersTest {
     String source = source("ops/testing/simulator", "SimulationTest");
     assertEquals(
         List.of(FIXED), exclusions(source.substring(0, source.indexOf("void theFirstSeeds"))));
-    assertEquals(List.of(FIXED, LONG), exclusions(source).stream().distinct().toList());
+    assertEquals(List.of(FIXED, LONG, FULL), exclusions(source).stream().distinct().toList());
+    assertEquals(1, Collections.frequency(exclusions(source), FULL));
+    assertTrue(source.contains(FULL + "\n  void theRemainingSeedsPass("));
     assertTrue(source.contains(FIXED + "\nclass SimulationTest"));
     assertTrue(source.contains("@FieldSource(\"SEEDS\")\n  " + LONG + "\n  void moreSeedsPass("));
   }

@@ -28,9 +28,14 @@ class SimulationTest {
    *
    * @param workload null for the workloads of plain appends, in turn
    * @param first the seeds of every build
-   * @param all the seeds of a build with the long tests, which include those
+   * @param all the seeds of a build with all tests, which include those
    */
-  record Seeds(Workload workload, int first, int all) {}
+  record Seeds(Workload workload, int first, int all) {
+    /** Returns how many of them .ci/run runs. The swarm needs all to cover its procedures. */
+    int fixed() {
+      return workload == Workload.SWARM ? all : Math.max(first, (all + 1) / 2);
+    }
+  }
 
   static final List<Seeds> SEEDS =
       List.of(
@@ -62,7 +67,7 @@ class SimulationTest {
           new Seeds(Workload.SWARM, 8, 20));
 
   @Test
-  void everyBuildRunsEveryWorkloadAndTheLongTestsRun400Seeds() {
+  void everyBuildRunsEveryWorkloadAndTheLongerOnesRun200And400Seeds() {
     Set<Workload> covered = EnumSet.noneOf(Workload.class);
     for (Seeds each : SEEDS) {
       for (long seed = 1; seed <= each.first(); seed++) {
@@ -70,6 +75,7 @@ class SimulationTest {
       }
     }
     assertEquals(EnumSet.allOf(Workload.class), covered);
+    assertTrue(SEEDS.stream().mapToInt(Seeds::fixed).sum() >= 200);
     assertTrue(SEEDS.stream().mapToInt(Seeds::all).sum() >= 400);
   }
 
@@ -83,7 +89,14 @@ class SimulationTest {
   @FieldSource("SEEDS")
   @Tag("long")
   void moreSeedsPass(Seeds seeds) throws InterruptedException {
-    run(seeds.workload(), seeds.first() + 1, seeds.all() - seeds.first(), 0);
+    run(seeds.workload(), seeds.first() + 1, seeds.fixed() - seeds.first(), 0);
+  }
+
+  @ParameterizedTest
+  @FieldSource("SEEDS")
+  @Tag("full")
+  void theRemainingSeedsPass(Seeds seeds) throws InterruptedException {
+    run(seeds.workload(), seeds.fixed() + 1, seeds.all() - seeds.fixed(), 0);
   }
 
   /** Most of a run with tiers is spent moving chunks, however few the edits are. */

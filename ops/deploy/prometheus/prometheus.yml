@@ -10,22 +10,16 @@ rule_files: [alerts.yml]
 #   tls_config: {ca_file: ca.crt, cert_file: tls.crt, key_file: tls.key}
 scrape_configs:
   - job_name: oncefs-master
-    params:
-      deprecated: ["false"]
     static_configs:
       - targets: ["host1:9642", "host2:9642", "host3:9642"]
         labels: {cluster: prod}
 
   - job_name: oncefs-chunkserver
-    params:
-      deprecated: ["false"]
     static_configs:
       - targets: ["host1:9652", "host2:9652", "host3:9652"]
         labels: {cluster: prod}
 
   - job_name: oncefs-gateway
-    params:
-      deprecated: ["false"]
     static_configs:
       - targets: ["host1:9602"]
         labels: {cluster: prod}

@@ -25,6 +25,7 @@ import io.oncefs.master.service.LockSummary;
 import io.oncefs.master.service.MasterNode;
 import io.oncefs.master.service.NodeSettings;
 import io.oncefs.master.service.NodeStatus;
+import io.oncefs.master.service.UpgradeStatus;
 import io.oncefs.master.service.servers.Gateways;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksTables;
@@ -311,6 +312,11 @@ public final class MasterServer implements AutoCloseable {
 
   public List<ShortFeed> shortFeeds() {
     return node.shortFeeds();
+  }
+
+  /** See {@link MasterNode#upgradeStatus}. */
+  public UpgradeStatus upgradeStatus() {
+    return node.upgradeStatus();
   }
 
   /** See {@link MasterNode#endSalvage}. */

@@ -9,7 +9,6 @@ import io.oncefs.master.archive.ArchivedTables;
 import io.oncefs.master.core.MasterState;
 import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.namespace.LockIndex;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.ratis.snapshot.Backup;
 import io.oncefs.master.ratis.snapshot.UnsafeRecovery;
@@ -25,7 +24,6 @@ import io.oncefs.master.tables.TableStoreException;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +69,6 @@ public final class MetadataRestore {
    *
    * @param position the last log entry that the restored state includes
    * @param replayed the number of entries, committed or not, that were only in the survivor's log
-   * @param level the feature level of the restored state
    * @param secure whether the cluster has used TLS
    * @param locks the locks that the restored state has
    */
@@ -79,7 +76,6 @@ public final class MetadataRestore {
       MasterIdentity identity,
       AppliedPosition position,
       long replayed,
-      FeatureLevel level,
       boolean secure,
       List<MasterReply.LockEntry> locks) {}
 
@@ -219,7 +215,6 @@ public final class MetadataRestore {
           identity,
           last,
           replay.replayed(),
-          Counters.level(view::rows),
           !TokenTables.keys(view::rows).isEmpty(),
           new LockIndex(view::rows).within(FilePath.ROOT));
     }

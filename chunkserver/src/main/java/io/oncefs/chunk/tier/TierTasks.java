@@ -162,15 +162,13 @@ public final class TierTasks {
       if (probe.encrypts()) {
         keyring.service().generate(probe.key());
       }
-      String warning = probe.detailed() ? keyring.service().warning(probe.key()) : "";
+      String warning = keyring.service().warning(probe.key());
       return warning.isEmpty()
           ? new ChunkReply.Done()
           : new ChunkReply.Texts(List.of(warning), List.of());
     } catch (KeyService.KeyUnavailable missing) {
-      return probe.detailed()
-          ? new Refused(
-              Code.UNAVAILABLE, missing.kind().detail(), String.valueOf(missing.getMessage()))
-          : refusal(missing);
+      return new Refused(
+          Code.UNAVAILABLE, missing.kind().detail(), String.valueOf(missing.getMessage()));
     }
   }
 

@@ -13,9 +13,4 @@ package io.oncefs.client;
  *     is no longer known.
  */
 public record AppendResult(
-    long offset, int length, long sequence, boolean duplicate, boolean truncated) {
-  /** Creates the result of a record that was not truncated. */
-  public AppendResult(long offset, int length, long sequence, boolean duplicate) {
-    this(offset, length, sequence, duplicate, false);
-  }
-}
+    long offset, int length, long sequence, boolean duplicate, boolean truncated) {}

@@ -12,10 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects changes to the attributes of a file or directory, and makes them together. The file
  * keeps its id, its bytes and its writers. An update is not thread-safe.
- *
- * <p>The attributes always change in one step. Below feature level 9, checking the condition,
- * finding the names with the prefix, and setting the time and the content attribute are separate
- * steps.
  */
 public final class AttributeUpdate {
   private final AttributeUpdater updater;

@@ -1,6 +1,5 @@
 package io.oncefs.client;
 
-import io.oncefs.protocol.tier.Tier;
 import java.util.List;
 
 /**
@@ -25,21 +24,6 @@ public record ChunkLocation(
     long storedBytes,
     String key,
     long appendedMillis) {
-  /** Creates the location of bytes whose time is unknown. */
-  public ChunkLocation(
-      long offset, long length, List<String> servers, String tier, long storedBytes, String key) {
-    this(offset, length, servers, tier, storedBytes, key, 0);
-  }
-
-  /** Creates the location of bytes that are stored as they are. */
-  public ChunkLocation(long offset, long length, List<String> servers, String tier) {
-    this(offset, length, servers, tier, length, "");
-  }
-
-  /** Creates the location of replicated bytes. */
-  public ChunkLocation(long offset, long length, List<String> servers) {
-    this(offset, length, servers, Tier.REPLICATED);
-  }
 
   /** Copies the list. */
   public ChunkLocation {

@@ -20,11 +20,6 @@ public record CommitResult(
     parts = List.copyOf(parts);
   }
 
-  /** Creates the result of a transaction that was not resumed. */
-  public CommitResult(long id, boolean duplicate, List<TransactionPart> parts) {
-    this(id, duplicate, parts, false);
-  }
-
   /**
    * Returns where the transaction's bytes start in a file, or -1 if no part has this path. A
    * duplicate may have no parts, and names them by their current paths.

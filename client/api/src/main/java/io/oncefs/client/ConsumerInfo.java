@@ -29,18 +29,4 @@ public record ConsumerInfo(
     String problem,
     long skips,
     long skippedBytes,
-    String lastSkip) {
-
-  /** Describes a consumer that has skipped nothing. */
-  public ConsumerInfo(
-      String name,
-      String input,
-      String cursor,
-      int files,
-      long lagBytes,
-      double retentionUsed,
-      Instant committed,
-      String problem) {
-    this(name, input, cursor, files, lagBytes, retentionUsed, committed, problem, 0, 0, "");
-  }
-}
+    String lastSkip) {}

@@ -84,8 +84,8 @@ public final class ConsumerOptions {
 
   /**
    * Sets how many bytes of input one poll returns, unless its only record is larger. The default is
-   * 192 KiB. From feature level 10 on, a {@link RecordConsumer} raises that default up to 4 MiB, if
-   * its previous commit suggests that the outputs will fit.
+   * 192 KiB. A {@link RecordConsumer} raises that default up to 4 MiB, if its previous commit
+   * suggests that the outputs will fit.
    *
    * @throws IllegalArgumentException unless it is from 1 to {@link #BYTES_MAX}
    */

@@ -9,9 +9,6 @@ import io.oncefs.client.consume.input.InputContext;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Printable;
-import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.runtime.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,19 +59,13 @@ public final class Consumers {
                 cursorSettings,
                 !options.requiresCursor()));
     consumer.startWarnings().forEach(options.startListener());
-    if (!options.hasFixedPolls() && takesLargeCommits()) {
+    if (!options.hasFixedPolls()) {
       consumer.growPolls();
     }
     if (consumer.isNew()) {
       LOG.info("{} had no position, so the consumer starts as a new one", Printable.of(cursor));
     }
     return new RecordConsumer(consumer, calls);
-  }
-
-  private boolean takesLargeCommits() throws OnceFsException {
-    return ExceptionMapper.await(session.ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class))
-            .featureLevel()
-        >= FeatureLevel.V10.number();
   }
 
   RecordInput input(String path, ConsumerOptions options) throws OnceFsException {

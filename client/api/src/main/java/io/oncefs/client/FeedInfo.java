@@ -10,9 +10,4 @@ package io.oncefs.client;
  * @param mirrored whether a mirror has used it. Disabling it stops such a mirror for good.
  */
 public record FeedInfo(
-    String path, Retention retention, long events, long bytes, boolean mirrored) {
-  /** Describes a feed that no mirror has used. */
-  public FeedInfo(String path, Retention retention, long events, long bytes) {
-    this(path, retention, events, bytes, false);
-  }
-}
+    String path, Retention retention, long events, long bytes, boolean mirrored) {}

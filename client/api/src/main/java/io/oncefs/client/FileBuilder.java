@@ -75,8 +75,8 @@ public final class FileBuilder {
   /**
    * Sets whether {@link #put} replaces an existing file, which then goes to the trash. The default
    * is false. The new file takes over its permissions, as {@link OnceFs#setPermissions} sets them.
-   * From feature level 9 on, it also takes over its storage policy, and its retention unless that
-   * keeps less than the inherited one.
+   * It also takes over its storage policy, and its retention unless that keeps less than the
+   * inherited one.
    */
   public FileBuilder overwrite(boolean overwrite) {
     this.overwrite = overwrite;
@@ -127,10 +127,10 @@ public final class FileBuilder {
 
   /**
    * Creates the file with all bytes of a stream, atomically: readers find the whole file at the
-   * path or nothing of it. Up to 256 KiB take a single request, from feature level 4 on. Other
-   * content goes to a temporary file in the same directory, whose name starts with {@code .put-},
-   * and that is renamed. It is deleted permanently if this method fails, but stays for a week if
-   * the process is killed. The stream is not closed.
+   * path or nothing of it. Up to 256 KiB take a single request. Other content goes to a temporary
+   * file in the same directory, whose name starts with {@code .put-}, and that is renamed. It is
+   * deleted permanently if this method fails, but stays for a week if the process is killed. The
+   * stream is not closed.
    *
    * @throws AlreadyExists if the path exists and is not to be {@linkplain #overwrite overwritten}
    * @throws IsADirectory if a directory would be overwritten

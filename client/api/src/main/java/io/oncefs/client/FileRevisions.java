@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * identify all bytes before that length. So store the revision with an offset, and check it with
  * {@link #proves} before you continue there.
  *
- * <p>Below feature level 9, no new revision begins. A file remembers 16 revisions. The bytes of
- * older ones then count as changed.
+ * <p>A file remembers 16 revisions. The bytes of older ones then count as changed.
  */
 public final class FileRevisions {
   /** The revisions of a file that is entirely in revision 0. */

@@ -16,7 +16,6 @@ import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.file.FileStatus.Access;
-import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -57,7 +56,6 @@ final class FileUploader {
   private final FileCreator creator;
   private final PropertyClient properties;
   private final RecordEndWriter recordEnds;
-  private final NewerRequest small;
 
   FileUploader(
       NamespaceClient namespace,
@@ -68,8 +66,7 @@ final class FileUploader {
       TailSealer sealer,
       FileCreator creator,
       PropertyClient properties,
-      RecordEndWriter recordEnds,
-      Clock clock) {
+      RecordEndWriter recordEnds) {
     this.namespace = namespace;
     this.security = security;
     this.appenders = appenders;
@@ -80,7 +77,6 @@ final class FileUploader {
     this.creator = creator;
     this.properties = properties;
     this.recordEnds = recordEnds;
-    this.small = new NewerRequest(clock);
   }
 
   FileUpload upload(NewFileSpec file) {
@@ -96,7 +92,7 @@ final class FileUploader {
       throws OnceFsException {
     Function<RequestId, MasterRequest.Change> request = smallRequest(file, content, condition);
     try {
-      return request == null ? null : small.attempt(() -> editor.change(request, file.path()));
+      return request == null ? null : editor.change(request, file.path());
     } catch (LimitExceeded largerThanAChunk) {
       // Any other limit also applies to the temporary file.
       return null;

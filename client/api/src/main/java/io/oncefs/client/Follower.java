@@ -20,12 +20,7 @@ public final class Follower implements AutoCloseable {
    * @param truncations how often the file was truncated before it had these bytes
    * @param revisions those of the file, up to the end of these bytes
    */
-  public record Batch(ByteBuffer bytes, long truncations, FileRevisions revisions) {
-    /** Creates a batch of a file that is entirely in revision 0. */
-    public Batch(ByteBuffer bytes, long truncations) {
-      this(bytes, truncations, FileRevisions.NONE);
-    }
-  }
+  public record Batch(ByteBuffer bytes, long truncations, FileRevisions revisions) {}
 
   private final TailSession file;
 

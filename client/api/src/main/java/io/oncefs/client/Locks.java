@@ -17,8 +17,7 @@ import java.util.concurrent.TimeUnit;
  * renamed within it, but only {@linkplain OnceFs#setRetention retention} removes bytes from them.
  * Any other removal throws {@link ReadOnly}, also for an administrator.
  *
- * <p>Only administrators can change locks, and the cluster needs feature level 10. Each change can
- * be repeated safely. Thread-safe.
+ * <p>Only administrators can change locks. Each change can be repeated safely. Thread-safe.
  */
 public final class Locks {
   private final ClusterSession session;
@@ -79,7 +78,6 @@ public final class Locks {
    * Returns the locks that protect a file or directory, the nearest first. All of them apply.
    *
    * @throws NotFound if the path does not exist
-   * @throws UpgradeRequired if the masters are too old to have locks
    */
   public List<LockInfo> protecting(String path) throws OnceFsException {
     return ask(new MasterRequest.GetLocks(TextChecks.path(path))).entries().stream()
@@ -87,11 +85,7 @@ public final class Locks {
         .toList();
   }
 
-  /**
-   * Returns the locks of the directories that this user can find and read, sorted by path.
-   *
-   * @throws UpgradeRequired if the masters are too old to have locks
-   */
+  /** Returns the locks of the directories that this user can find and read, sorted by path. */
   public List<LockInfo> list() throws OnceFsException {
     List<LockInfo> all = new ArrayList<>();
     for (MasterReply.Locks page :

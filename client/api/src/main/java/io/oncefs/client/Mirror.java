@@ -41,7 +41,6 @@ public final class Mirror implements AutoCloseable {
    * @throws NotFound if the source directory does not exist
    * @throws CursorExpired if the source's feed no longer has the events that the mirror needs
    * @throws PermissionDenied if either client is not an administrator
-   * @throws UpgradeRequired if either cluster is below feature level 8
    * @throws ClientClosed if the mirror or either client was closed
    */
   public void awaitPromotion() throws OnceFsException {

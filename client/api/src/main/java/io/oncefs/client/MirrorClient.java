@@ -3,11 +3,9 @@ package io.oncefs.client;
 import io.oncefs.client.mirror.MirrorSettings;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Printable;
-import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
-import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.mirror.SourceCluster;
@@ -108,9 +106,6 @@ final class MirrorClient {
         session.change(
             id -> new MirrorChange(id, checked, 0, List.of(new MirrorStep.Promote(force))),
             MasterReply.Status.class));
-    if (running) {
-      exemptFromRetentionAbove(checked);
-    }
   }
 
   List<String> uncopiedNames(String path) throws OnceFsException {
@@ -130,24 +125,6 @@ final class MirrorClient {
                   + ". Its source is in the same cluster, so they would still count as committed."
                   + " Let the mirror catch up, or switch over; --force promotes it anyway"),
           -1);
-    }
-  }
-
-  /** From feature level 9 on, the promotion has done this in its own log entry. */
-  private void exemptFromRetentionAbove(String path) throws OnceFsException {
-    FileProperties properties =
-        ExceptionMapper.await(
-                session.ask(
-                    new MasterRequest.GetProperties(path, null), MasterReply.Properties.class))
-            .properties();
-    FileProperties.Retention applied = properties.retention();
-    if (applied != null
-        && !applied.equals(FileProperties.Retention.FOREVER)
-        && !properties.retentionPath().equals(path)) {
-      ExceptionMapper.await(
-          session.change(
-              id -> new FileChange.SetRetention(id, path, FileProperties.Retention.FOREVER),
-              MasterReply.Status.class));
     }
   }
 }

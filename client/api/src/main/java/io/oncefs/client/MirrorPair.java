@@ -62,7 +62,6 @@ public final class MirrorPair {
    * Moves the writable side to the target, without losing a record. It makes the source read-only,
    * waits until the target has everything, promotes the target, and makes the source a mirror of
    * it. A process must be running the mirror, and one must run the opposite direction afterwards.
-   * Both clusters need feature level 9.
    *
    * @param timeout how long to wait for the mirror, before and after the source becomes read-only
    * @param progress receives a line for each stage, and every 5 seconds what it is waiting for. It

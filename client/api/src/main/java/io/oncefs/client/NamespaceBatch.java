@@ -226,8 +226,7 @@ public final class NamespaceBatch {
     for (Outcome each : sent) {
       CompletableFuture<MasterReply.Changed> answer = answers.next();
       each.end(() -> shared.forgetAfter(() -> ExceptionMapper.await(answer), each.path));
-      if (each.fallback != null
-          && (each.failure instanceof UpgradeRequired || each.failure instanceof LimitExceeded)) {
+      if (each.fallback != null && each.failure instanceof LimitExceeded) {
         each.failure = null;
         each.ended = false;
       }

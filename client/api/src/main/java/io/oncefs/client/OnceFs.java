@@ -14,12 +14,10 @@ import io.oncefs.protocol.FileChange.SetQuota;
 import io.oncefs.protocol.FileChange.SetReplication;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.SecurityChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.security.Permission;
-import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.io.InputStream;
@@ -114,10 +112,10 @@ public final class OnceFs implements AutoCloseable {
     this.editor = new FileEditor(session, namespace, shared);
     this.sealer = new TailSealer(session, namespace);
     TemporaryFiles temporaries = new TemporaryFiles(session, namespace, security, host.entropy());
-    this.creator = new FileCreator(namespace, security, editor, temporaries, host.clock());
-    this.updater = new AttributeUpdater(namespace, properties, host.clock());
+    this.creator = new FileCreator(namespace, editor);
+    this.updater = new AttributeUpdater(properties);
     this.copier = new FileCopier(creator, security, editor, temporaries);
-    this.recordEnds = new RecordEndWriter(namespace, security, properties, updater);
+    this.recordEnds = new RecordEndWriter(namespace, properties, updater);
     this.uploader =
         new FileUploader(
             namespace,
@@ -128,8 +126,7 @@ public final class OnceFs implements AutoCloseable {
             sealer,
             creator,
             properties,
-            recordEnds,
-            host.clock());
+            recordEnds);
     this.snapshots = new SnapshotClient(session, namespace);
     this.usage = new UsageClient(session);
     this.locks = new Locks(session, properties);
@@ -272,7 +269,6 @@ public final class OnceFs implements AutoCloseable {
    * @throws InvalidArgument if the name is invalid, or its cursor is for another path or format
    * @throws LimitExceeded if the input has more than 100,000 files
    * @throws NotFound if the path does not exist
-   * @throws UpgradeRequired below feature level 9
    */
   public RecordConsumer consumer(String name, String path, ConsumerOptions options)
       throws OnceFsException {
@@ -286,8 +282,6 @@ public final class OnceFs implements AutoCloseable {
 
   /**
    * Returns the records of a file or directory tree, for a program that stores its own positions.
-   *
-   * @throws UpgradeRequired below feature level 9
    */
   public RecordInput records(String path, ConsumerOptions options) throws OnceFsException {
     return consumers.input(path, options);
@@ -331,8 +325,7 @@ public final class OnceFs implements AutoCloseable {
    *
    * @throws NotFound if the path does not exist
    * @throws IsADirectory if it is a directory
-   * @throws PermissionDenied if the caller may not write it. Masters before version 0.3.0 check
-   *     only the directories above it.
+   * @throws PermissionDenied if the caller may not write it.
    */
   public FileInfo statForAppend(String path) throws OnceFsException {
     return DirectoryLister.info(namespace.fileForAppend(path));
@@ -754,14 +747,8 @@ public final class OnceFs implements AutoCloseable {
    * Sets the retention of a file, or of all files below a directory that have no nearer one.
    *
    * @throws NotFound if the path does not exist
-   * @throws UpgradeRequired if it deletes emptied files, below feature level 11
    */
   public void setRetention(String path, Retention retention) throws OnceFsException {
-    if (retention.deletesEmptied() && featureLevel() < FeatureLevel.V11.number()) {
-      throw new UpgradeRequired(
-          "deleting emptied files needs feature level 11; upgrade all servers, and run `oncefs"
-              + " feature-level raise`");
-    }
     properties.setRetention(path, retention);
   }
 
@@ -799,26 +786,9 @@ public final class OnceFs implements AutoCloseable {
    * @throws InvalidArgument if the tier or the key is not defined, or the age is negative
    * @throws NotFound if the path does not exist
    * @throws PermissionDenied if the caller is not an administrator
-   * @throws UpgradeRequired below feature level 5, or 9 for compression and encryption
    */
   public void setStoragePolicy(String path, StoragePolicy policy) throws OnceFsException {
-    if ((policy.compress() || !policy.key().isEmpty())
-        && featureLevel() < FeatureLevel.V9.number()) {
-      throw new UpgradeRequired(
-          "compression and encryption need feature level 9; upgrade all servers, and run `oncefs"
-              + " feature-level raise`");
-    }
-    try {
-      properties.setPolicy(path, policy);
-    } catch (InvalidArgument refused) {
-      // Masters of feature level 5 take a code for an unknown tier.
-      if (ErasureCode.named(policy.tier()) != null && featureLevel() < FeatureLevel.V6.number()) {
-        throw new UpgradeRequired(
-            "erasure coding needs feature level 6; upgrade all servers, and run `oncefs"
-                + " feature-level raise`");
-      }
-      throw refused;
-    }
+    properties.setPolicy(path, policy);
   }
 
   /**
@@ -826,7 +796,6 @@ public final class OnceFs implements AutoCloseable {
    *
    * @throws NotFound if the path does not exist
    * @throws PermissionDenied if the caller is not an administrator
-   * @throws UpgradeRequired below feature level 5
    */
   public void clearStoragePolicy(String path) throws OnceFsException {
     properties.set(path, (request, at) -> new FileChange.SetPolicy(request, at, null));
@@ -844,8 +813,6 @@ public final class OnceFs implements AutoCloseable {
   /**
    * Returns the storage policies that are set on paths that this user can find and read, sorted by
    * path.
-   *
-   * @throws UpgradeRequired if the masters are too old
    */
   public Map<String, StoragePolicy> storagePolicies() throws OnceFsException {
     return usage.policies();
@@ -862,7 +829,6 @@ public final class OnceFs implements AutoCloseable {
    * @throws NotADirectory if the path is a file
    * @throws LimitExceeded if the cluster has 256 feeds
    * @throws PermissionDenied if the caller is not an administrator
-   * @throws UpgradeRequired below feature level 7
    */
   public void enableFeed(String directory, Retention retention) throws OnceFsException {
     FileProperties.Retention limits =
@@ -943,7 +909,7 @@ public final class OnceFs implements AutoCloseable {
    * run again under new names. If the source's feed does not tell which commits are missing, the
    * list has every name that may have written to the source.
    *
-   * @return the sorted names; empty if the path is not such a mirror, or below feature level 9
+   * @return the sorted names; empty if the path is not such a mirror
    * @throws PermissionDenied if the caller is not an administrator
    */
   public List<String> uncopiedTransactionNames(String path) throws OnceFsException {
@@ -1019,38 +985,24 @@ public final class OnceFs implements AutoCloseable {
     return properties.quota(directory);
   }
 
-  /**
-   * Returns the quotas of the directories that this user can find and read, sorted by path.
-   *
-   * @throws UpgradeRequired if the masters are too old
-   */
+  /** Returns the quotas of the directories that this user can find and read, sorted by path. */
   public Map<String, QuotaInfo> quotas() throws OnceFsException {
     return usage.quotas();
   }
 
   /**
    * Returns the retentions that are set on paths that this user can find and read, sorted by path.
-   *
-   * @throws UpgradeRequired if the masters are too old
    */
   public Map<String, Retention> retentions() throws OnceFsException {
     return usage.retentions();
   }
 
-  /**
-   * Returns the disk space of the cluster. Every user may ask, and it needs no leader.
-   *
-   * @throws UpgradeRequired if the masters are too old
-   */
+  /** Returns the disk space of the cluster. Every user may ask, and it needs no leader. */
   public CapacityInfo capacity() throws OnceFsException {
     return usage.capacity();
   }
 
-  /**
-   * Returns the time by which the cluster measures ages, such as those of retentions and locks.
-   *
-   * @throws UpgradeRequired if the leading master is older than version 0.5.0
-   */
+  /** Returns the time by which the cluster measures ages, such as those of retentions and locks. */
   public ClusterTime clusterTime() throws OnceFsException {
     return usage.clusterTime();
   }
@@ -1058,8 +1010,6 @@ public final class OnceFs implements AutoCloseable {
   /**
    * Sums the files, the trash and the snapshots, as far as this user may list them. It takes one
    * request for up to 5,000 files of the cluster, so the result is not of one instant.
-   *
-   * @throws UpgradeRequired if the masters are too old
    */
   public StorageUsage usage() throws OnceFsException {
     return usage.usage();
@@ -1091,7 +1041,7 @@ public final class OnceFs implements AutoCloseable {
 
   /**
    * Returns the cluster's feature level, which never decreases. Just after a raise it may still be
-   * the previous one. It is 0 if the masters are of version 0.1.0, which does not report it.
+   * the previous one.
    */
   public int featureLevel() throws OnceFsException {
     return security.featureLevel();
@@ -1210,8 +1160,8 @@ public final class OnceFs implements AutoCloseable {
    * that has no line feed. {@link FileBuilder#put} does so by itself. Call it when the bytes are
    * durable, and from one writer of the file at a time.
    *
-   * <p>Nothing is marked if the write ends with a line feed, at feature level 1, if the file is
-   * deleted or has no room for another attribute, or without the permission to read and write it.
+   * <p>Nothing is marked if the write ends with a line feed, if the file is deleted or has no room
+   * for another attribute, or without the permission to read and write it.
    *
    * @param id the file's {@linkplain FileInfo#id id}
    * @param offset the offset after the last byte of the write

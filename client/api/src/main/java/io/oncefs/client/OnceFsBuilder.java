@@ -5,10 +5,10 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.client.session.context.ChunkTokens;
 import io.oncefs.client.session.context.FileHandles;
+import io.oncefs.client.session.master.FloorCheck;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.protocol.rpc.ChunkCalls;
-import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
@@ -156,14 +156,18 @@ public final class OnceFsBuilder {
               handles.onGrant(granted);
             },
             handles::handlesFor);
-    MasterCalls masterTransport = secure ? handles.repeatingWithHandle(masterCalls) : masterCalls;
+    FloorCheck masterTransport =
+        new FloorCheck(secure ? handles.repeatingWithHandle(masterCalls) : masterCalls);
     ChunkCalls chunkTransport = secure ? tokens.renewingOnRejection(chunkCalls) : chunkCalls;
     SessionEvents sessionEvents = new SessionEventAdapter(events);
     ClusterSession session =
         new ClusterSession(
             host, chunkTransport, masterTransport, masters, config.session(), sessionEvents);
     session.use(tokens);
-    masterCalls.onOtherCluster(session::forgetIds);
+    masterCalls.onOtherCluster(() -> {
+      masterTransport.reset();
+      session.forgetIds();
+    });
     faultHandler.attach(session);
     return new OnceFs(host, session, config, List.of(chunkCalls, masterCalls, network));
   }

@@ -3,8 +3,7 @@ package io.oncefs.client;
 /**
  * Thrown when an {@link AppendCondition} does not hold. The record was not written, its sequence is
  * used up, and the appender continues. Also thrown when a {@link FileCondition} does not hold;
- * nothing was deleted or replaced. At feature level 9, it is also thrown for a clone, concat or
- * undelete whose target would lose the key of its source.
+ * nothing was deleted or replaced.
  */
 public final class PreconditionFailed extends OnceFsException {
   private static final long serialVersionUID = 1L;

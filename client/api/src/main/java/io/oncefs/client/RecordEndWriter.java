@@ -7,7 +7,6 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FileChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Attribute;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores {@link RecordEnds}. An end that does not fit, that the masters refuse, or that would raise
- * the feature level is left out. Thread-safe.
+ * Stores {@link RecordEnds}. An end that does not fit, or that the masters refuse, is left out.
+ * Thread-safe.
  */
 final class RecordEndWriter {
   private static final Logger LOG = LoggerFactory.getLogger(RecordEndWriter.class);
@@ -26,20 +25,11 @@ final class RecordEndWriter {
   private static final int ATTEMPTS_MAX = 3;
 
   private final NamespaceClient namespace;
-  private final SecurityClient security;
   private final PropertyClient properties;
   private final AttributeUpdater updater;
 
-  /** Stays true once it is, because the feature level never decreases. */
-  private volatile boolean hasAttributes;
-
-  RecordEndWriter(
-      NamespaceClient namespace,
-      SecurityClient security,
-      PropertyClient properties,
-      AttributeUpdater updater) {
+  RecordEndWriter(NamespaceClient namespace, PropertyClient properties, AttributeUpdater updater) {
     this.namespace = namespace;
-    this.security = security;
     this.properties = properties;
     this.updater = updater;
   }
@@ -75,7 +65,7 @@ final class RecordEndWriter {
   /** Stores the only end of a temporary file. */
   void set(String temporary, long length, Slice last) throws OnceFsException {
     RecordEnds ends = RecordEnds.NONE.then(length, last);
-    if (!ends.equals(RecordEnds.NONE) && hasAttributes()) {
+    if (!ends.equals(RecordEnds.NONE)) {
       try {
         namespace.change(request ->
             new FileChange.SetAttributes(request, temporary, List.of(attribute(ends)), List.of()));
@@ -88,7 +78,7 @@ final class RecordEndWriter {
   /** Adds an end to those of a file. */
   void add(FileId file, long offset, Slice last) throws OnceFsException {
     List<RecordEnds.End> added = RecordEnds.NONE.then(offset, last).ends();
-    if (added.isEmpty() || !hasAttributes()) {
+    if (added.isEmpty()) {
       return;
     }
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -122,13 +112,6 @@ final class RecordEndWriter {
         return;
       }
     }
-  }
-
-  private boolean hasAttributes() throws OnceFsException {
-    if (!hasAttributes && security.featureLevel() >= FeatureLevel.V2.number()) {
-      hasAttributes = true;
-    }
-    return hasAttributes;
   }
 
   private static Attribute attribute(RecordEnds ends) {

@@ -10,12 +10,7 @@ public sealed interface Resolution {
    * @param truncated whether a truncation has since cut it off, wholly or in part. If its chunk is
    *     gone too, the offset is -1 and the length 0.
    */
-  record Committed(long offset, int length, boolean truncated) implements Resolution {
-    /** Creates the resolution of a record that was not truncated. */
-    public Committed(long offset, int length) {
-      this(offset, length, false);
-    }
-  }
+  record Committed(long offset, int length, boolean truncated) implements Resolution {}
 
   /** The record is not in the file, and no attempt made so far can put it there. */
   record Never() implements Resolution {}

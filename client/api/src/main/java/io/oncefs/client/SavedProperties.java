@@ -22,15 +22,4 @@ public record SavedProperties(
     long maxNames,
     long maxBytes,
     boolean hasQuota,
-    Optional<StoragePolicy> storagePolicy) {
-  /** Describes an original without a storage policy. */
-  public SavedProperties(
-      boolean finished,
-      Optional<Retention> retention,
-      String retentionUser,
-      long maxNames,
-      long maxBytes,
-      boolean hasQuota) {
-    this(finished, retention, retentionUser, maxNames, maxBytes, hasQuota, Optional.empty());
-  }
-}
+    Optional<StoragePolicy> storagePolicy) {}

@@ -40,13 +40,8 @@ final class SecurityClient {
   }
 
   int featureLevel() throws OnceFsException {
-    try {
-      return ExceptionMapper.await(
-              session.ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class))
-          .featureLevel();
-    } catch (UpgradeRequired firstRelease) {
-      return 0;
-    }
+    return ExceptionMapper.await(session.ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class))
+        .featureLevel();
   }
 
   Identity whoami() throws OnceFsException {
@@ -103,13 +98,12 @@ final class SecurityClient {
   }
 
   /**
-   * Returns null if the path cannot be looked up, or if the masters are of a release without
-   * permissions. The change that follows then reports the reason.
+   * Returns null if the path cannot be looked up. The change that follows then reports the reason.
    */
   @Nullable FilePermissions find(String path) throws OnceFsException {
     try {
       return permissions(path);
-    } catch (NotFound | NotADirectory | PermissionDenied | InvalidArgument | UpgradeRequired none) {
+    } catch (NotFound | NotADirectory | PermissionDenied | InvalidArgument none) {
       return null;
     }
   }

@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param tier the name of a tier that an administrator has defined, an erasure code such as {@code
  *     "6+3"}, or {@code "replicated"}
  * @param after how long after its seal a chunk moves to the tier
- * @param compress whether chunks are compressed there. It needs feature level 9.
+ * @param compress whether chunks are compressed there.
  * @param key the name of the key that encrypts chunks there, or an empty string. It needs feature
  *     level 9.
  */

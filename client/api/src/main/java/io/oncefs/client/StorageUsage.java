@@ -7,16 +7,12 @@ package io.oncefs.client;
  * @param trash what is deleted and can be restored
  * @param snapshots what is in snapshots
  * @param trimmedBytes what all those files keep on the disks although it cannot be read any more,
- *     before replication; 0 if the masters are older than version 0.5.0
+ *     before replication
  * @param lockedBytes the sealed bytes in locked trees, which {@code files} and {@code snapshots}
- *     include; 0 if the masters are older than version 0.5.0
+ *     include
  */
 public record StorageUsage(
     Totals files, Totals trash, Totals snapshots, long trimmedBytes, long lockedBytes) {
-  /** Creates the usage of a cluster without trimmed or locked bytes. */
-  public StorageUsage(Totals files, Totals trash, Totals snapshots) {
-    this(files, trash, snapshots, 0, 0);
-  }
 
   /**
    * The sum of some files and directories.

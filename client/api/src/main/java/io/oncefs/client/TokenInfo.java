@@ -26,17 +26,6 @@ public record TokenInfo(
     groups = List.copyOf(groups);
   }
 
-  /** Describes a token whose issuer is not known. */
-  public TokenInfo(
-      String id,
-      String user,
-      List<String> groups,
-      boolean admin,
-      Instant expires,
-      Instant renewableUntil) {
-    this(id, user, groups, admin, expires, renewableUntil, "");
-  }
-
   /** Returns the id of a token that {@link OnceFs#issueToken} returned. */
   public static String idOf(String token) {
     return BearerToken.idOf(BearerToken.hashOf(token.strip()));

@@ -172,7 +172,7 @@ public final class Transactions {
    */
   public CommitResult commit(long id) throws OnceFsException {
     return id == ALREADY_COMMITTED
-        ? new CommitResult(0, true, List.of())
+        ? new CommitResult(0, true, List.of(), false)
         : result(commit(id, null));
   }
 
@@ -334,7 +334,7 @@ public final class Transactions {
 
   static CommitResult result(MasterReply.Transaction committed) {
     TransactionInfo info = info(committed.status());
-    return new CommitResult(info.id(), !committed.changed(), info.parts());
+    return new CommitResult(info.id(), !committed.changed(), info.parts(), false);
   }
 
   private static TransactionInfo info(TransactionStatus status) {

@@ -223,14 +223,10 @@ final class TreeComparison {
 
   private static TreeLock lockOf(OnceFs fs, String path, boolean withInherited)
       throws OnceFsException {
-    try {
-      return fs.locks().protecting(path).stream()
-          .filter(each -> withInherited || each.path().equals(path))
-          .map(LockInfo::lock)
-          .reduce(TreeLock.NONE, TreeLock::and);
-    } catch (UpgradeRequired noLocks) {
-      return TreeLock.NONE;
-    }
+    return fs.locks().protecting(path).stream()
+        .filter(each -> withInherited || each.path().equals(path))
+        .map(LockInfo::lock)
+        .reduce(TreeLock.NONE, TreeLock::and);
   }
 
   /** The texts are compared, so different policies must have different ones. */

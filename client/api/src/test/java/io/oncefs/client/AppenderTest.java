@@ -40,7 +40,7 @@ class AppenderTest {
       assertEquals(105, log.lastSequence());
       assertTrue(log.append(105, bytes("b")).duplicate());
       assertEquals(106, log.append(bytes("c")).sequence());
-      assertEquals(new Resolution.Committed(1, 1), log.resolve(105));
+      assertEquals(new Resolution.Committed(1, 1, false), log.resolve(105));
       assertEquals(new Resolution.Never(), log.resolve(101));
       assertThrows(SequenceReused.class, () -> log.append(100, bytes("x")));
       OutOfSequence gap = assertThrows(OutOfSequence.class, () -> log.append(103, bytes("x")));
@@ -53,7 +53,7 @@ class AppenderTest {
   void aBatchIsOneRecord() throws Exception {
     try (Appender log = fs.appender(LOG).open()) {
       AppendResult result = log.appendAll(List.of(bytes("head"), bytes("body")));
-      assertEquals(new AppendResult(0, 8, 1, false), result);
+      assertEquals(new AppendResult(0, 8, 1, false, false), result);
     }
   }
 
@@ -75,7 +75,8 @@ class AppenderTest {
       for (Executable each : appends) {
         assertEquals(chunkBytes, assertThrows(LimitExceeded.class, each).limit());
       }
-      assertEquals(new AppendResult(0, chunkBytes, 1, false), log.append(new byte[chunkBytes]));
+      assertEquals(
+          new AppendResult(0, chunkBytes, 1, false, false), log.append(new byte[chunkBytes]));
     }
   }
 

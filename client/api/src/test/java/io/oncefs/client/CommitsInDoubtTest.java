@@ -71,7 +71,7 @@ class CommitsInDoubtTest {
   @Test
   void theBeginUnderTheSameRequestIdFindsTheCommit() throws Exception {
     toBegin = answer(State.COMMITTED);
-    assertEquals(new CommitResult(7, false, List.of()), fs.transactions().append(PARTS));
+    assertEquals(new CommitResult(7, false, List.of(), false), fs.transactions().append(PARTS));
     assertEquals(1, begins.size());
   }
 
@@ -95,7 +95,7 @@ class CommitsInDoubtTest {
     toBegin = answer(State.OPEN);
     assertThrows(OutcomeUnknown.class, () -> fs.transactions().append(PARTS));
     assertTrue(aborted);
-    assertEquals(new CommitResult(7, false, List.of()), fs.transactions().append(PARTS));
+    assertEquals(new CommitResult(7, false, List.of(), false), fs.transactions().append(PARTS));
   }
 
   @Test
@@ -104,6 +104,6 @@ class CommitsInDoubtTest {
     toBegin = answer(State.OPEN);
     fs.transactions().append(PARTS);
     serving = SECOND;
-    assertEquals(new CommitResult(7, false, List.of()), fs.transactions().append(Map.of()));
+    assertEquals(new CommitResult(7, false, List.of(), false), fs.transactions().append(Map.of()));
   }
 }

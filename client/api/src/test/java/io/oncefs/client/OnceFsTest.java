@@ -32,8 +32,8 @@ class OnceFsTest {
   void appendCreatesTheFileAndReadsBack() throws Exception {
     AppendResult first = fs.append(LOG, bytes("hello\n"));
     AppendResult second = fs.append(LOG, bytes("world\n"));
-    assertEquals(new AppendResult(0, 6, 1, false), first);
-    assertEquals(new AppendResult(6, 6, 2, false), second);
+    assertEquals(new AppendResult(0, 6, 1, false, false), first);
+    assertEquals(new AppendResult(6, 6, 2, false, false), second);
     assertEquals(12, fs.length(LOG));
     try (InputStream in = fs.open(LOG)) {
       assertEquals("hello\nworld\n", new String(in.readAllBytes(), UTF_8));

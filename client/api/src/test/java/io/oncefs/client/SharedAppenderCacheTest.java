@@ -128,7 +128,7 @@ class SharedAppenderCacheTest {
   @Test
   void doesNotRepeatAnAppendThatTheDeletedFileRecorded() throws Exception {
     deletesAtAppend = true;
-    assertEquals(new AppendResult(1, 1, 2, true), append("b"));
+    assertEquals(new AppendResult(1, 1, 2, true, false), append("b"));
     assertEquals(0, append("c").offset());
     assertContents("ab", "c");
   }

@@ -25,7 +25,14 @@ final class Blocks {
         ChunkLocation longer = last.length() > each.length() ? last : each;
         joined.set(
             joined.size() - 1,
-            new ChunkLocation(last.offset(), last.length() + each.length(), longer.servers()));
+            new ChunkLocation(
+                last.offset(),
+                last.length() + each.length(),
+                longer.servers(),
+                longer.tier(),
+                last.storedBytes() + each.storedBytes(),
+                longer.key(),
+                0));
       } else {
         joined.add(each);
       }

@@ -38,7 +38,7 @@ final class FileHandle {
     }
     FileInfo file =
         session.call("file " + fields[0], () -> session.client().stat(Long.parseLong(fields[0])));
-    if (!fields[1].equals(ANY) && !fields[1].equals(session.etag(file))) {
+    if (!fields[1].equals(ANY) && !fields[1].equals(Session.etag(file))) {
       throw new InvalidPathHandleException(file.path() + " has changed");
     }
     if (!fields[2].equals(ANY) && !fields[2].equals(file.path())) {

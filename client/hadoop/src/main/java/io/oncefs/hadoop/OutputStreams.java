@@ -135,10 +135,6 @@ final class OutputStreams implements Closeable {
 
   private FSDataOutputStream append(FileInfo file, Request request) throws IOException {
     OnceFs fs = session.client();
-    if (!session.hasStableTimes()) {
-      // A later seal would change the modification time of the closed file.
-      return stream(file, writer(file, request), request, () -> seal(fs, file));
-    }
     Appender appender = writer(file, request);
     try {
       ClosedMark.clear(fs, file);
@@ -312,10 +308,8 @@ final class OutputStreams implements Closeable {
     }
     fenceAll(writers);
     fs.seal(file.id());
-    if (session.hasStableTimes()) {
-      // A fenced stream opens an empty chunk when it tries to write or close.
-      markClosed(fs, file);
-    }
+    // A fenced stream opens an empty chunk when it tries to write or close.
+    markClosed(fs, file);
   }
 
   /**

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * hold their session, and operations run in {@link #call} or {@link #run}.
  */
 final class Session implements Closeable {
-  private static final int STABLE_TIMES_LEVEL = 4;
 
   private final URI uri;
   private final ClusterSettings configured;
@@ -40,7 +39,6 @@ final class Session implements Closeable {
   private SharedClient.@Nullable Key currentKey;
 
   private volatile @Nullable Identity identity;
-  private volatile @Nullable Boolean hasStableTimes;
   private boolean closed;
 
   Session(URI uri, Configuration conf) throws IOException {
@@ -109,24 +107,14 @@ final class Session implements Closeable {
     return known;
   }
 
-  /** Whether an open file has an exact modification time, which its seal leaves alone. */
-  boolean hasStableTimes() throws IOException {
-    Boolean known = hasStableTimes;
-    if (known == null) {
-      known = client().featureLevel() >= STABLE_TIMES_LEVEL;
-      hasStableTimes = known;
-    }
-    return known;
-  }
-
-  /** Returns a file's etag. The modification time is left out if it may be an estimate. */
-  String etag(FileInfo info) throws IOException {
-    boolean withTime = !info.open() || hasStableTimes();
+  /** Returns a file's etag. */
+  static String etag(FileInfo info) {
     long revision = info.revisions().at(info.length());
     return info.id()
         + "-"
         + info.length()
-        + (withTime ? "-" + info.modifiedMillis() : "")
+        + "-"
+        + info.modifiedMillis()
         + (revision == 0 ? "" : "-r" + revision);
   }
 

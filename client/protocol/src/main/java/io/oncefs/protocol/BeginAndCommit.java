@@ -6,7 +6,6 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  * MasterReply.Transaction}.
  *
  * <p>If the masters cannot do both, they apply only the begin, and the client continues from its
- * answer as in any other transaction. Masters of version 0.3.0 always do that, because they ignore
- * the other fields. Both outcomes are stored under the begin's request id, so the first one in the
- * log excludes the other, and answers every retry.
+ * answer as in any other transaction. Both outcomes are stored under the begin's request id, so the
+ * first one in the log excludes the other, and answers every retry.
  *
  * @param begin a {@link TransactionChange.BeginTransaction}, or a {@link MirrorChange} whose only
  *     step is {@link MirrorStep.Begin}
@@ -87,10 +85,5 @@ public record BeginAndCommit(
   @Override
   public RequestId request() {
     return begin.request();
-  }
-
-  @Override
-  public FeatureLevel level() {
-    return begin.level();
   }
 }

@@ -64,22 +64,6 @@ public record ChunkDescription(
   }
 
   /**
-   * Returns the chunk that would follow this one if it ended at {@code end} on all its replicas.
-   *
-   * @deprecated Servers do not plan chunks ahead.
-   */
-  @Deprecated
-  public ChunkDescription next(PlannedTail plan, Position end) {
-    return new ChunkDescription(
-        plan.chunk(),
-        file,
-        start + end.length(),
-        capacity,
-        plan.replicas(),
-        new Predecessor(chunk, end, replicas));
-  }
-
-  /**
    * Whether the other description has the same chunk, file range, replicas and predecessor.
    * Addresses and the predecessor's valid replicas may differ.
    */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     servers that read the image for a client.
  * @param dataFragments if the image is erasure coded, those of its data fragments that are on live
  *     servers. There are none unless it is plain.
- * @param image null if it has none, or the masters are too old to say
+ * @param image null if it has none
  * @param racks the rack of each replica in the description; empty if the cluster has no racks, or
  *     the masters are too old to say
  */

@@ -151,21 +151,21 @@ public sealed interface ChunkReply {
    *     not in the chunk.
    * @param nextLsn the LSN at which to continue; no further match lies below it
    * @param placeholders the sequences of those results that are {@linkplain
-   *     IdempotencyRecord#isPlaceholder placeholders}; null if the server does not recognize them
+   *     IdempotencyRecord#isPlaceholder placeholders}
    * @param inherited the writer's last sequence when the chunk was opened; 0 if it had none, or if
-   *     the server was not asked or does not say
+   *     the server was not asked
    */
   record FoundRecords(
       List<RecordedResult> results,
       boolean complete,
       boolean sealed,
       long nextLsn,
-      @Nullable List<Long> placeholders,
+      List<Long> placeholders,
       long inherited)
       implements ChunkReply {
     public FoundRecords {
       results = List.copyOf(results);
-      placeholders = placeholders == null ? null : List.copyOf(placeholders);
+      placeholders = List.copyOf(placeholders);
     }
   }
 
@@ -173,10 +173,8 @@ public sealed interface ChunkReply {
    * Answers {@code CommittedLength}.
    *
    * @param length the committed bytes of the chunk
-   * @param idleMillis how long ago bytes were last appended to it; -1 if none were, or the server
-   *     does not say
-   * @param appendedMillis the server's wall clock at that append; 0 if there was none, or the
-   *     server does not say
+   * @param idleMillis how long ago bytes were last appended to it; -1 if none were
+   * @param appendedMillis the server's wall clock at that append; 0 if there was none
    * @param times when the committed bytes were stored, if that was requested
    */
   record CommittedTo(long length, long idleMillis, long appendedMillis, TimeMarks times)
@@ -236,7 +234,6 @@ public sealed interface ChunkReply {
    * Answers {@code InspectBucket} and {@code ListTierCredentials}.
    *
    * @param uploads for {@code ListTierCredentials}, the latest upload to each location of a tier.
-   *     Servers before version 0.4.0 send none.
    */
   record Texts(List<String> texts, List<TierUpload> uploads) implements ChunkReply {
     public Texts {

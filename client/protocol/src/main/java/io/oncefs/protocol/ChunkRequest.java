@@ -425,7 +425,7 @@ public sealed interface ChunkRequest {
   /**
    * Asks the primary of the tail for the committed length.
    *
-   * @param withTimes whether to send the time marks too. Servers before version 0.4.0 ignore it.
+   * @param withTimes whether to send the time marks too.
    */
   @SentBy({CLIENT, MASTER})
   record CommittedLength(ChunkId chunk, boolean withTimes) implements ChunkRequest {
@@ -509,7 +509,7 @@ public sealed interface ChunkRequest {
    * @param chunk the id at which to start
    * @param max the page size, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    * @param digests whether to answer with {@link ChunkReply.Digests}, which start with the range of
-   *     {@code chunk}. Servers before version 0.3.0 ignore it.
+   *     {@code chunk}.
    */
   @SentBy({MASTER, ADMIN})
   record ListReplicas(ChunkId chunk, int max, boolean digests) implements ChunkRequest {
@@ -679,17 +679,15 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Asks a server whether it can use a version of a key. The reply is {@code Done}.
+   * Asks a server whether it can use a version of a key. The reply is {@code Done}, or {@link
+   * ChunkReply.Texts} with a warning. A refusal has the detail of a {@link
+   * io.oncefs.protocol.tier.KeyStatus.Cause}.
    *
    * @param check a wrapped data key that it must unwrap; empty if there is none
    * @param encrypts whether it must also be able to make a new data key
-   * @param detailed whether the reply may be {@link ChunkReply.Texts} with a warning, and a refusal
-   *     may have the detail of any {@link io.oncefs.protocol.tier.KeyStatus.Cause}. Masters of
-   *     version 0.3.0 understand neither.
    */
   @SentBy(MASTER)
-  record ProbeKey(KeyVersion key, String check, boolean encrypts, boolean detailed)
-      implements ChunkRequest {
+  record ProbeKey(KeyVersion key, String check, boolean encrypts) implements ChunkRequest {
     @Override
     public ChunkId chunk() {
       return new ChunkId(1);

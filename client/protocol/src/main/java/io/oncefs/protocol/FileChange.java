@@ -4,28 +4,21 @@ import static io.oncefs.protocol.CallContext.Role.CLIENT;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
 import io.oncefs.protocol.file.FileProperties.Quota;
 import io.oncefs.protocol.file.FileProperties.Retention;
-import io.oncefs.protocol.tier.ErasureCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to the content or properties of a file or directory. Masters of release 09ea0a7b do not
- * know these changes. See ops/docs/files.md for their semantics.
+ * A change to the content or properties of a file or directory. See ops/docs/files.md for their
+ * semantics.
  */
 public sealed interface FileChange extends MasterRequest.Change {
   /** The file or directory that is changed or created. */
   String path();
-
-  @Override
-  default FeatureLevel level() {
-    return FeatureLevel.V2;
-  }
 
   /** Shortens a file. */
   @SentBy(CLIENT)
@@ -35,7 +28,7 @@ public sealed interface FileChange extends MasterRequest.Change {
    * Drops the bytes before an offset. An offset that is already trimmed changes nothing.
    *
    * @param afterCommit 0, or the id of a recent transaction. Nothing is trimmed unless that has
-   *     appended to this file. It is ignored below feature level 10.
+   *     appended to this file.
    */
   @SentBy(CLIENT)
   record Trim(RequestId request, String path, long offset, long afterCommit) implements FileChange {
@@ -107,11 +100,6 @@ public sealed interface FileChange extends MasterRequest.Change {
     public CreateWithMode {
       attributes = List.copyOf(attributes);
     }
-
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V9;
-    }
   }
 
   /**
@@ -139,11 +127,6 @@ public sealed interface FileChange extends MasterRequest.Change {
       implements FileChange {
     public PutFile {
       attributes = List.copyOf(attributes);
-    }
-
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V4;
     }
 
     /** Returns this request with other options. */
@@ -210,11 +193,6 @@ public sealed interface FileChange extends MasterRequest.Change {
       set = List.copyOf(set);
       remove = List.copyOf(remove);
     }
-
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V9;
-    }
   }
 
   /** Sets the modification time, in milliseconds since the Unix epoch. */
@@ -237,40 +215,16 @@ public sealed interface FileChange extends MasterRequest.Change {
    */
   @SentBy(CLIENT)
   record SetRetention(RequestId request, String path, @Nullable Retention retention)
-      implements FileChange {
-    @Override
-    public FeatureLevel level() {
-      return retention != null && retention.deletesEmptied()
-          ? FeatureLevel.V11
-          : FileChange.super.level();
-    }
-  }
+      implements FileChange {}
 
   /**
    * Sets the storage policy of a file or a directory tree.
    *
    * @param policy null to inherit it
-   * @param mayRemoveKey false if the sender may not know that policies have keys. Only the leader
-   *     reads it, before it logs the change.
    */
   @SentBy(CLIENT)
-  record SetPolicy(
-      RequestId request, String path, FileProperties.@Nullable Policy policy, boolean mayRemoveKey)
-      implements FileChange {
-    public SetPolicy(RequestId request, String path, FileProperties.@Nullable Policy policy) {
-      this(request, path, policy, true);
-    }
-
-    @Override
-    public FeatureLevel level() {
-      if (policy != null && !policy.isPlain()) {
-        return FeatureLevel.V9;
-      }
-      return policy != null && ErasureCode.named(policy.tier()) != null
-          ? FeatureLevel.V6
-          : FeatureLevel.V5;
-    }
-  }
+  record SetPolicy(RequestId request, String path, FileProperties.@Nullable Policy policy)
+      implements FileChange {}
 
   /**
    * Enables the change feed of a directory tree, changes its limits, or disables it.
@@ -283,11 +237,6 @@ public sealed interface FileChange extends MasterRequest.Change {
       implements FileChange {
     /** Seven days, and at most 256 MiB. */
     public static final Retention DEFAULT_RETENTION = new Retention(7 * 86_400_000L, 256L << 20);
-
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V7;
-    }
   }
 
   /**
@@ -299,10 +248,6 @@ public sealed interface FileChange extends MasterRequest.Change {
   @SentBy(CLIENT)
   record ChangeLock(RequestId request, String path, Action action, long ageMillis)
       implements FileChange {
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V10;
-    }
 
     /** The kinds of change. */
     public enum Action {
@@ -338,11 +283,6 @@ public sealed interface FileChange extends MasterRequest.Change {
   record SetPermission(RequestId request, String path, String owner, String group, int mode)
       implements FileChange {
     public static final int SAME_MODE = -1;
-
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V3;
-    }
   }
 
   /** Like {@link MasterRequest.Delete}, if the path meets the condition. */

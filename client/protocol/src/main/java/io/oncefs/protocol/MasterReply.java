@@ -135,8 +135,7 @@ public sealed interface MasterReply {
   /**
    * Answers {@code GetProperties}.
    *
-   * @param awaitsSalvage whether a salvage may still put bytes back into the file. Masters before
-   *     version 0.4.0 do not say.
+   * @param awaitsSalvage whether a salvage may still put bytes back into the file.
    */
   record Properties(FileStatus status, FileProperties properties, boolean awaitsSalvage)
       implements MasterReply {}
@@ -334,7 +333,7 @@ public sealed interface MasterReply {
    * Answers {@code WhoAmI}. The role and the method are in lower case.
    *
    * @param featureLevel the number of the cluster's {@link FeatureLevel} as this master has applied
-   *     it; 0 from version 0.1.0
+   *     it
    * @param warning see {@link CallContext#warning}
    */
   record Caller(
@@ -429,8 +428,8 @@ public sealed interface MasterReply {
    * @param restoreUnconfirmed whether the masters were restored, and change nothing in a bucket
    *     until an administrator confirms that
    * @param awaitedTiers the undefined tiers that may hold the end of a restored file, which waits
-   *     for their definition. An empty name stands for the tiers of a chunkserver that is too old
-   *     to name them.
+   *     for their definition. An empty name stands for the tiers of a chunkserver that cannot name
+   *     them.
    * @param awaitedLocations the definitions under which the lost masters last used their tiers, if
    *     the salvage waits because no tier has those locations now
    * @param keys the versions of all keys, by name and number
@@ -513,8 +512,8 @@ public sealed interface MasterReply {
     }
 
     /**
-     * Whether the master did not recognize the request, or the feature level that it names. Every
-     * version says so in the same words, and version 0.1.0 has no code for it.
+     * Whether the master did not recognize the request, or the feature level that it names. A
+     * master of the previous release says so only in these words.
      */
     public boolean isUnknownRequest() {
       return code == Code.INVALID

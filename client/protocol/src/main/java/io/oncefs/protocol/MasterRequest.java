@@ -43,11 +43,6 @@ public sealed interface MasterRequest {
           TierChange,
           MirrorChange {
     RequestId request();
-
-    /** Returns the feature level that a cluster needs to log this change. */
-    default FeatureLevel level() {
-      return FeatureLevel.V1;
-    }
   }
 
   /**
@@ -118,10 +113,8 @@ public sealed interface MasterRequest {
   /**
    * Reads the status of a path.
    *
-   * @param forAppend whether the caller needs the permission to write it. Masters before version
-   *     0.3.0 ignore it.
-   * @param forRead whether to send {@link MasterReply.Contents} too. Masters before version 0.5.0
-   *     ignore it.
+   * @param forAppend whether the caller needs the permission to write it.
+   * @param forRead whether to send {@link MasterReply.Contents} too.
    * @param rack as in {@link ListChunks}
    */
   @SentBy(CLIENT)
@@ -157,11 +150,10 @@ public sealed interface MasterRequest {
    * @param offset {@link Long#MAX_VALUE} for the last chunk only
    * @param deletedToo whether a file in the trash is found too. Readers set it, but writers must
    *     learn of the deletion.
-   * @param extents whether the caller understands extents; clients of release 09ea0a7b do not
    * @param sinceMillis if set, the listing skips the bytes that were stored before this wall-clock
-   *     time, and has {@link MasterReply.ChunkTimes}. Masters before version 0.4.0 ignore it.
+   *     time, and has {@link MasterReply.ChunkTimes}.
    * @param awaitSalvage whether the request is refused as unavailable while a salvage may still put
-   *     chunks back into the file. Masters before version 0.4.0 ignore it.
+   *     chunks back into the file.
    * @param rack the caller's rack, in which chunks that have an image should be served; empty if it
    *     has none
    */
@@ -171,14 +163,13 @@ public sealed interface MasterRequest {
       long offset,
       int max,
       boolean deletedToo,
-      boolean extents,
       @Nullable Long sinceMillis,
       boolean awaitSalvage,
       String rack)
       implements Query {
 
     public ListChunks(FileId file, long offset, int max, boolean deletedToo) {
-      this(file, offset, max, deletedToo, true, null, false, "");
+      this(file, offset, max, deletedToo, null, false, "");
     }
 
     /** Lists the chunks of a file that is not in the trash. */
@@ -187,17 +178,16 @@ public sealed interface MasterRequest {
     }
 
     public ListChunks since(long wallMillis) {
-      return new ListChunks(file, offset, max, deletedToo, extents, wallMillis, awaitSalvage, rack);
+      return new ListChunks(file, offset, max, deletedToo, wallMillis, awaitSalvage, rack);
     }
 
     /** Asks for a listing from which the caller may conclude that a record is not in the file. */
     public ListChunks afterSalvage() {
-      return new ListChunks(file, offset, max, deletedToo, extents, sinceMillis, true, rack);
+      return new ListChunks(file, offset, max, deletedToo, sinceMillis, true, rack);
     }
 
     public ListChunks fromRack(String callerRack) {
-      return new ListChunks(
-          file, offset, max, deletedToo, extents, sinceMillis, awaitSalvage, callerRack);
+      return new ListChunks(file, offset, max, deletedToo, sinceMillis, awaitSalvage, callerRack);
     }
 
     /** Asks for the times of the chunks, and skips none. */
@@ -210,8 +200,7 @@ public sealed interface MasterRequest {
    * Reads the attributes, retention and quota of a path.
    *
    * @param file if set, the answer is for this file wherever it is, also in the trash. The status
-   *     of a deleted file has {@code path}. Masters before version 0.4.0 ignore it and answer for
-   *     the path, so the caller must compare the id in the reply.
+   *     of a deleted file has {@code path}.
    */
   @SentBy(CLIENT)
   record GetProperties(String path, @Nullable FileId file) implements Query {}
@@ -464,8 +453,7 @@ public sealed interface MasterRequest {
    * Lists the trash by path, and then oldest first.
    *
    * @param startAfter the last entry of the previous page; null for the first page
-   * @param prefix the listing is complete at the first path that does not begin with it. Masters
-   *     before version 0.3.0 ignore it.
+   * @param prefix the listing is complete at the first path that does not begin with it.
    */
   @SentBy(CLIENT)
   record ListTrash(@Nullable TrashMark startAfter, int max, String prefix) implements Query {}

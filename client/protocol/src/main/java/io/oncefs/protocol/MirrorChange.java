@@ -2,7 +2,6 @@ package io.oncefs.protocol;
 
 import static io.oncefs.protocol.CallContext.Role.ADMIN;
 
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.List;
 
@@ -17,13 +16,5 @@ public record MirrorChange(RequestId request, String path, long session, List<Mi
     implements MasterRequest.Change {
   public MirrorChange {
     steps = List.copyOf(steps);
-  }
-
-  @Override
-  public FeatureLevel level() {
-    if (steps.stream().anyMatch(MirrorStep.SetLock.class::isInstance)) {
-      return FeatureLevel.V10;
-    }
-    return steps.stream().anyMatch(MirrorStep::needsLevel9) ? FeatureLevel.V9 : FeatureLevel.V8;
   }
 }

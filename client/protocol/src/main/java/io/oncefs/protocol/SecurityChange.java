@@ -4,15 +4,10 @@ import static io.oncefs.protocol.CallContext.Role.ADMIN;
 import static io.oncefs.protocol.CallContext.Role.CLIENT;
 
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 
 /** A change to the masters' bearer tokens or token keys. */
 public sealed interface SecurityChange extends MasterRequest.Change {
-  @Override
-  default FeatureLevel level() {
-    return FeatureLevel.V3;
-  }
 
   /**
    * Registers a bearer token. The caller chooses the secret and sends only its hash.

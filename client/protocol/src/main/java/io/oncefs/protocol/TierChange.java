@@ -2,27 +2,17 @@ package io.oncefs.protocol;
 
 import static io.oncefs.protocol.CallContext.Role.ADMIN;
 
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 
 /** A change to the cluster's tiers. */
 public sealed interface TierChange extends MasterRequest.Change {
-  @Override
-  default FeatureLevel level() {
-    return FeatureLevel.V5;
-  }
 
   /**
    * Defines or changes a tier, once every live chunkserver has shown that it can use the bucket.
    */
   @SentBy(ADMIN)
-  record SetTier(RequestId request, Tier tier) implements TierChange {
-    @Override
-    public FeatureLevel level() {
-      return tier.isCode() ? FeatureLevel.V6 : FeatureLevel.V5;
-    }
-  }
+  record SetTier(RequestId request, Tier tier) implements TierChange {}
 
   /**
    * Removes a tier that holds no chunk, and that no policy names.
@@ -43,13 +33,7 @@ public sealed interface TierChange extends MasterRequest.Change {
    */
   @SentBy(ADMIN)
   record ConfirmRestore(RequestId request, boolean discardLost, boolean acceptUnencrypted)
-      implements TierChange {
-
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V9;
-    }
-  }
+      implements TierChange {}
 
   /**
    * Changes which versions of a key the cluster uses.
@@ -60,10 +44,6 @@ public sealed interface TierChange extends MasterRequest.Change {
   @SentBy(ADMIN)
   record ChangeKey(RequestId request, Action action, KeyVersion key, String check)
       implements TierChange {
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V9;
-    }
 
     /** The kinds of change. */
     public enum Action {

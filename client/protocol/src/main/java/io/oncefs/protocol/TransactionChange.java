@@ -4,7 +4,6 @@ import static io.oncefs.protocol.CallContext.Role.CLIENT;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +12,6 @@ import org.jspecify.annotations.Nullable;
  * transaction was decided before. See ops/docs/reference/protocol.md.
  */
 public sealed interface TransactionChange extends MasterRequest.Change {
-  @Override
-  default FeatureLevel level() {
-    return FeatureLevel.V3;
-  }
 
   /**
    * Opens a transaction, and aborts an open one with the same name. If the sequence was prepared or
@@ -86,11 +81,6 @@ public sealed interface TransactionChange extends MasterRequest.Change {
       implements TransactionChange {
     public CommitSmallTransaction {
       parts = List.copyOf(parts);
-    }
-
-    @Override
-    public FeatureLevel level() {
-      return FeatureLevel.V4;
     }
   }
 

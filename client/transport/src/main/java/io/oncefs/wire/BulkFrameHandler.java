@@ -30,9 +30,9 @@ import java.util.concurrent.TimeUnit;
  * another program on that port, which might keep a thread waiting. The server dispatches the calls
  * in order, and replies in any order.
  *
- * <p>Servers before version 0.3.0 refuse every call but a read. To tell them from later ones, a
- * client sends a <em>probe</em>, which is a call with the id 0, an empty target and no request. A
- * server that takes every call answers it with {@code Done}.
+ * <p>A client then sends a <em>probe</em>, which is a call with the id 0, an empty target and no
+ * request. The server's answer {@code Done} shows that it has accepted the client, so appends can
+ * move to the connection.
  *
  * <pre>
  * hello   = "oncefs" %x00.01

@@ -73,7 +73,7 @@ public final class GrpcMethods {
         .build();
   }
 
-  /** The response header in which a master names its cluster. Masters before 0.4.0 send none. */
+  /** The response header in which a master names its cluster. */
   public static final Metadata.Key<String> CLUSTER =
       Metadata.Key.of("oncefs-cluster", Metadata.ASCII_STRING_MARSHALLER);
 }

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
-import io.grpc.netty.shaded.io.netty.buffer.UnpooledByteBufAllocator;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
@@ -20,15 +18,8 @@ import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.wire.Loopback.Outcome;
-import io.oncefs.wire.codec.chunk.ChunkErrorReplies;
-import io.oncefs.wire.proto.ChunkCall;
 import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.BulkServer;
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -233,39 +224,5 @@ class BulkLanesTest {
         assertInstanceOf(ChunkReply.Refused.class, await(pending.get(199)).reply()).code());
     eventually().until(() -> held.size() >= 32);
     assertEquals(32, held.size());
-  }
-
-  @Test
-  void aServerThatAnswersOnlyReadsGetsItsAppendsOverGrpc() throws Exception {
-    server.kill();
-    try (ServerSocket listening =
-        new ServerSocket(
-            port + BulkFrameHandler.PORT_OFFSET, 9, InetAddress.getLoopbackAddress())) {
-      await(append(MIB));
-      try (Socket released = listening.accept()) {
-        refuseProbe(released);
-        for (int i = 0; i < 50; i++) {
-          await(append(200_000));
-        }
-        assertAllArrivedInOrder();
-        assertEquals(-1, released.getInputStream().read());
-      }
-    }
-  }
-
-  private static void refuseProbe(Socket client) throws IOException {
-    client.getOutputStream().write(ByteBufUtil.getBytes(BulkFrameHandler.hello()));
-    DataInputStream in = new DataInputStream(client.getInputStream());
-    in.readLong();
-    ChunkCall probe = ChunkCall.parseFrom(in.readNBytes((int) (in.readLong() >> 32)));
-    ChunkReply refusal = new ChunkReply.Refused(ChunkReply.Refused.Code.INVALID, 0, "no request");
-    client
-        .getOutputStream()
-        .write(
-            ByteBufUtil.getBytes(
-                BulkFrameHandler.frameHeader(
-                    UnpooledByteBufAllocator.DEFAULT,
-                    ChunkErrorReplies.write(probe.getId(), refusal),
-                    0)));
   }
 }

@@ -16,7 +16,9 @@ import io.oncefs.protocol.MasterReply.NotLeader;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.Identify;
 import io.oncefs.protocol.MasterRequest.Stat;
+import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.mirror.MirrorStep;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.wire.Loopback.Outcome;
 import io.oncefs.wire.server.GrpcServer;
@@ -56,13 +58,28 @@ class MasterTransportTest {
             })
             .port();
 
-    List<MasterRequest> requests = SampleMessages.masterRequests();
+    // One sample attaches a mirror as version 0.2.0 did. Only the masters' log may still hold that.
+    List<MasterRequest> requests = new ArrayList<>(SampleMessages.masterRequests());
+    List<MasterRequest> outdated =
+        requests.stream().filter(MasterTransportTest::isOutdated).toList();
+    assertEquals(1, outdated.size());
+    assertEquals(
+        MasterReply.Failed.Code.UPGRADE_REQUIRED,
+        ((MasterReply.Failed) await(loopback.ask(port, outdated.get(0), LONG_NANOS)).reply())
+            .code());
+    requests.removeAll(outdated);
     for (int i = 0; !replies.isEmpty(); i++) {
       MasterRequest request = requests.get(i % requests.size());
       Outcome<MasterReply> outcome = await(loopback.ask(port, request, LONG_NANOS));
       assertEquals(replies.remove(), outcome.reply());
       assertEquals(request, received.remove());
     }
+  }
+
+  private static boolean isOutdated(MasterRequest request) {
+    return request instanceof MirrorChange change
+        && change.steps().stream()
+            .anyMatch(step -> step instanceof MirrorStep.Attach attach && attach.cluster() == null);
   }
 
   @Test

@@ -121,7 +121,7 @@ final class SampleFileMessages {
         new MasterRequest.ListTrash(null, 1, "/d"),
         new MasterRequest.GetCapacity(),
         new MasterRequest.GetClusterTime(),
-        new MasterRequest.ListChunks(SampleValues.FILE, 0, 1, false, false, null, false, ""));
+        new MasterRequest.ListChunks(SampleValues.FILE, 0, 1, false));
   }
 
   static List<MasterReply> replies() {

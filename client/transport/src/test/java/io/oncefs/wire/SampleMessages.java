@@ -184,7 +184,6 @@ public final class SampleMessages {
     all.add(new ChunkReply.WriterPage(List.of(SampleValues.FULL_ROW), SampleValues.RANDOM));
     all.add(new ChunkReply.FoundRecords(List.of(), true, true, 0, List.of(), 0));
     all.add(new ChunkReply.FoundRecords(List.of(RESULT), true, true, 0, List.of(4L), 3));
-    all.add(new ChunkReply.FoundRecords(List.of(RESULT), true, true, 0, null, 0));
     all.add(
         new ChunkReply.FoundRecords(
             List.of(RESULT, LARGEST_RESULT), false, false, MAX_LONG, List.of(), 0));

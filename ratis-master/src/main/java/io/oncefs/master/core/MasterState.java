@@ -16,6 +16,7 @@ import io.oncefs.master.core.feed.Feeds;
 import io.oncefs.master.core.mirror.IncompleteCopies;
 import io.oncefs.master.core.mirror.Mirrors;
 import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.PausedRetentions;
 import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.requests.Requests;
@@ -45,6 +46,7 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -161,13 +163,16 @@ public final class MasterState {
   }
 
   /**
-   * Skips all ids below the floor, because the lost masters may have allocated them and ids are
-   * never reused. A counter that has already reached the floor advances by the floor. Also cancels
-   * the orders to delete replicas of existing chunks. Must be called in an entry of its own, before
-   * the restored state is served.
+   * Raises the tables to the {@link LevelFloor}, and then skips all ids below the given floor,
+   * because the lost masters may have allocated them and ids are never reused. A counter that has
+   * already reached the floor advances by the floor. Also cancels the orders to delete replicas of
+   * existing chunks. Must be called in an entry of its own, before the restored state is served.
    */
   public void skipIdsAfterRestore(long floor) {
     chunks.ensureValidReplicaIndex();
+    if (!LevelFloor.isReached(namespace.tables()::table)) {
+      raiseTo(LevelFloor.target(namespace.tables()::table));
+    }
     long first = counters.get(Counter.NEXT_CHUNK);
     // The lost masters may have used the planned and the reserved ids, which may then hold data.
     long from = Math.min(tails.firstPlanned(first), reservations.revokeAll());
@@ -201,6 +206,16 @@ public final class MasterState {
    */
   public void confirmRestore() {
     counters.reset(Counter.RESTORE_UNCONFIRMED);
+  }
+
+  private void raiseTo(FeatureLevel level) {
+    if (level.includes(FeatureLevel.V12)) {
+      PausedRetentions.pauseHidden(namespace);
+    }
+    counters.raiseTo(level);
+    // This completes the digests and the index of a new or small cluster.
+    digests.extend(ReplicaDigests.STEP_ROWS);
+    offGoal.extend(OffGoalChunks.STEP_ROWS);
   }
 
   /** Returns the floor if it is above the id, and otherwise the id plus the floor. */
@@ -330,10 +345,7 @@ public final class MasterState {
 
     @Override
     public Result raiseFeatureLevel(Command.RaiseFeatureLevel command) {
-      counters.raiseTo(command.level());
-      // This completes the digests and the index of a new or small cluster.
-      digests.extend(ReplicaDigests.STEP_ROWS);
-      offGoal.extend(OffGoalChunks.STEP_ROWS);
+      raiseTo(command.level());
       return new Result.Cleared(1);
     }
 

@@ -71,7 +71,6 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
   private final TableViews views;
   private final Audit audit;
   private final GrantIssuer grants;
-  private final IdAccess ids = new IdAccess();
   private final @Nullable JwtVerifier jwts;
   private final EventLoop loop;
   private final AtomicBoolean rotating = new AtomicBoolean();
@@ -194,7 +193,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
             || user.superuser()
             || (IdReferences.chunk(request) == null && IdReferences.files(request).isEmpty())
         ? null
-        : views.read(rows -> ids.refusal(rows, user, caller.handles(), request));
+        : views.read(rows -> IdAccess.refusal(rows, user, caller.handles(), request));
   }
 
   /** Audits a request, and attaches the grant to its reply. */
@@ -213,7 +212,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
                 || plain instanceof Failed
                 || plain instanceof MasterReply.NotLeader
             ? null
-            : views.read(rows -> ids.issue(rows, user, request, plain));
+            : views.read(rows -> IdAccess.issue(rows, user, request, plain));
     return grants.attach(caller, request, explained(caller, request, reply), handle);
   }
 

@@ -36,6 +36,7 @@ import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
 import io.oncefs.protocol.MasterReply.SealOrder;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.cluster.AdminState;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.cluster.ServerInfo;
 import io.oncefs.runtime.Clock;
 import java.nio.charset.StandardCharsets;
@@ -186,6 +187,10 @@ final class HeartbeatHandler {
 
   MasterReply heartbeat(MasterRequest.Heartbeat request) {
     Failed refusal = wrongCluster(request.cluster(), request.store());
+    if (refusal == null) {
+      // It may have registered before the leader raised the level by itself.
+      refusal = FeatureLevelGate.refusalOfChunkserver(request.supportedLevel(), FeatureLevel.FLOOR);
+    }
     if (refusal != null) {
       return refusal;
     }

@@ -17,6 +17,7 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.feed.FeedIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.PausedRetentions;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
@@ -90,6 +91,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final Leader leader;
   private final @Nullable Archiver archiver;
   private final FeatureLevelGate levels;
+  private final FloorRaiser floor;
   private final NamespaceChangeHandler changes;
   private final LocalMirrorFilter localMirrors;
   private final HeartbeatHandler servers;
@@ -163,20 +165,15 @@ public final class MasterNode implements MasterService, AutoCloseable {
             calls,
             metrics,
             new DeletionHold(tables, clock, archiving == null ? null : archiving::archivedIndex));
-    this.levels =
-        new FeatureLevelGate(
-            new ServerLevels(
-                settings,
-                log,
-                peers,
-                loop,
-                views,
-                liveness,
-                clock,
-                () -> leader.tiering().hasRestoredStripes()),
+    ServerLevels serverLevels =
+        new ServerLevels(settings, log, peers, loop, views, liveness, clock);
+    this.levels = new FeatureLevelGate(serverLevels, views, proposer, replies);
+    this.floor =
+        new FloorRaiser(
+            serverLevels,
             views,
-            proposer,
-            replies);
+            new Proposer(settings.node(), log, loop, clock, metrics),
+            leader::begin);
     RoundCoordinator rounds =
         new RoundCoordinator(
             new Round.Context(proposer, loop, views, leader, calls, replies, settings.votes()),
@@ -187,10 +184,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
             loop,
             views,
             leader,
-            levels,
             rounds,
             new SmallFileWriter(proposer, loop, views, leader, calls, replies),
-            new KeyProtection(proposer, views),
             settings.defaults(),
             replies);
     this.localMirrors = new LocalMirrorFilter(views, settings.cluster());
@@ -215,12 +210,15 @@ public final class MasterNode implements MasterService, AutoCloseable {
         new LeadershipListener() {
           @Override
           public void becameReadyLeader(long term) {
-            loop.execute(() -> leader.begin(term));
+            loop.execute(() -> floor.onElected(term));
           }
 
           @Override
           public void lostLeadership(long term) {
-            loop.execute(() -> leader.end(term));
+            loop.execute(() -> {
+              floor.end();
+              leader.end(term);
+            });
           }
         });
     loop.execute(this::tick);
@@ -234,7 +232,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
     liveness.tick(now);
     leader.deletions().tick();
     leader.tick();
-    levels.tick();
+    floor.tick();
     hasRoom = log.hasRoom();
     if (now - sampleDueNanos >= 0) {
       sampleDueNanos = now + SAMPLE_NANOS;
@@ -253,8 +251,33 @@ public final class MasterNode implements MasterService, AutoCloseable {
     if (!caller.maySend(request)) {
       answer.accept(new Failed(Code.PERMISSION_DENIED, caller.refusal(request)));
     } else {
-      shares.admit(caller.userName(), request, answer, counted -> serve(caller, request, counted));
+      shares.admit(
+          caller.userName(), request, answer, counted -> serveAtFloor(caller, request, counted));
     }
+  }
+
+  /** Answers nothing from tables that have yet to be raised. */
+  private void serveAtFloor(
+      CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
+    boolean usesTables =
+        request instanceof MasterRequest.Query
+            || request instanceof MasterRequest.Witnessed
+            || request instanceof MasterRequest.WhoAmI
+            || request instanceof MasterRequest.Change;
+    if (floor.hasReached() || !usesTables) {
+      serve(caller, request, answer);
+      return;
+    }
+    linearizableReads.read(
+        () -> {
+          Failed refusal = floor.refusal();
+          if (refusal == null) {
+            serve(caller, request, answer);
+          } else {
+            answer.accept(refusal);
+          }
+        },
+        cause -> answer.accept(replies.failed(cause)));
   }
 
   private void serve(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
@@ -534,6 +557,11 @@ public final class MasterNode implements MasterService, AutoCloseable {
   /** Returns what needs attention in the locked trees. Thread-safe. */
   public LockSummary locks() {
     return views.read(LockSummary::of);
+  }
+
+  /** Returns what an upgrade leaves to the operator. Thread-safe. */
+  public UpgradeStatus upgradeStatus() {
+    return new UpgradeStatus(floor.obstacle(), views.read(PausedRetentions::paths));
   }
 
   /** See {@link FeedIndex#shortFeeds}. Thread-safe. */

@@ -1,12 +1,14 @@
 package io.oncefs.master.service;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.Printable;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.mirror.MirrorChecks;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.operations.SourceKeys;
 import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.leader.Leader;
 import io.oncefs.master.model.Result;
@@ -33,12 +35,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Validates a client's change and proposes it. If the change needs sealed tails or a counted tree,
  * the handler seals or counts them and then proposes the change again.
  */
 final class NamespaceChangeHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(NamespaceChangeHandler.class);
+
   /**
    * A commit does not seal a tail that is younger than this. Otherwise a stream of transactions
    * could seal every tail before an ordinary writer has appended to it.
@@ -49,10 +55,8 @@ final class NamespaceChangeHandler {
   private final EventLoop loop;
   private final TableViews views;
   private final Leader leader;
-  private final FeatureLevelGate levels;
   private final RoundCoordinator rounds;
   private final SmallFileWriter smallFiles;
-  private final KeyProtection keys;
   private final FileOptions defaults;
   private final ReplyFactory replies;
 
@@ -61,20 +65,16 @@ final class NamespaceChangeHandler {
       EventLoop loop,
       TableViews views,
       Leader leader,
-      FeatureLevelGate levels,
       RoundCoordinator rounds,
       SmallFileWriter smallFiles,
-      KeyProtection keys,
       FileOptions defaults,
       ReplyFactory replies) {
     this.proposer = proposer;
     this.loop = loop;
     this.views = views;
     this.leader = leader;
-    this.levels = levels;
     this.rounds = rounds;
     this.smallFiles = smallFiles;
-    this.keys = keys;
     this.defaults = defaults;
     this.replies = replies;
   }
@@ -92,9 +92,6 @@ final class NamespaceChangeHandler {
     } else {
       change = NamespaceOperations.withDefaults(request, defaults);
       problem = NamespaceOperations.problemWith(change);
-      if (problem == null && change instanceof FileChange.SetPolicy set) {
-        problem = keys.problemWith(set, user);
-      }
     }
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
@@ -111,29 +108,21 @@ final class NamespaceChangeHandler {
               answer.accept(reply);
             }
           });
+    } else if (!proposer.isLeader()) {
+      answer.accept(replies.to(proposer.notLeading()));
     } else if (change instanceof PutFile put && put.content().length() > 0) {
       Consumer<Command> publish = command -> new PendingChange(command, answer).propose();
-      levels.require(put.level(), () -> smallFiles.store(put, user, publish, answer), answer);
+      smallFiles.store(put, user, publish, answer);
     } else if (change instanceof TierChange.SetTier set && !set.tier().isCode()) {
-      levels.require(
-          set.level(),
-          () -> leader.tiering().probe(set.tier(), proposeUnlessFailed(set, user, answer)),
-          answer);
+      leader.tiering().probe(set.tier(), proposeUnlessFailed(set, user, answer));
     } else if (change instanceof TierChange.ChangeKey key) {
-      levels.require(
-          key.level(),
-          () -> leader.tiering().check(key, proposeUnlessFailed(key, user, answer)),
-          answer);
+      leader.tiering().check(key, proposeUnlessFailed(key, user, answer));
     } else if (change instanceof TierChange.ConfirmRestore confirm) {
       Consumer<MasterReply> done =
           confirm.discardLost() ? answer.andThen(reply -> leader.findOrphans()) : answer;
-      levels.require(
-          confirm.level(),
-          () -> proposeUnlessFailed(confirm, user, done).accept(leader.salvager().refusal(confirm)),
-          answer);
+      proposeUnlessFailed(confirm, user, done).accept(leader.salvager().refusal(confirm));
     } else {
-      Command.Change command = new Command.Change(change, user);
-      levels.require(command.level(), new PendingChange(command, answer)::propose, answer);
+      new PendingChange(new Command.Change(change, user), answer).propose();
     }
   }
 
@@ -146,6 +135,24 @@ final class NamespaceChangeHandler {
         answer.accept(failure);
       }
     };
+  }
+
+  private static void warnIfKeyLost(Command command, ProposalResult outcome) {
+    if (command instanceof Command.Change(MasterRequest.Change change, User user)
+        && outcome instanceof ProposalResult.Applied applied
+        && applied.result() instanceof Result.Entry entry
+        && !entry.lostKey().isEmpty()) {
+      LOG.warn(
+          "{} is no longer encrypted with the key {}, because {} has {}",
+          Printable.of(entry.status().path()),
+          entry.lostKey(),
+          user == null ? "a client" : Printable.of(user.name()),
+          switch (change) {
+            case FileChange.SetPolicy _ -> "changed its policy";
+            case FileChange.Concat _ -> "moved encrypted bytes into it";
+            default -> SourceKeys.copies(change) ? "copied or restored it" : "moved it";
+          });
+    }
   }
 
   private final class PendingChange {
@@ -162,13 +169,14 @@ final class NamespaceChangeHandler {
 
     void propose() {
 
-      keys.propose(
+      proposer.propose(
           command,
           outcome -> {
             if (outcome instanceof ProposalResult.Applied applied
                 && applied.result() instanceof Result.Blocked blocked) {
               sealAfterGrace(blocked.openChunks());
             } else {
+              warnIfKeyLost(command, outcome);
               finish(replies.toChange(outcome));
             }
           });

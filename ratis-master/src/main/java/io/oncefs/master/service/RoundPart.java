@@ -4,7 +4,6 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.row.ChunkRow;
@@ -17,7 +16,6 @@ import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.PushedPart;
 import io.oncefs.protocol.TransactionBatch;
 import io.oncefs.protocol.TransactionChange.SmallPart;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.security.User;
 import java.util.function.Consumer;
@@ -50,8 +48,7 @@ final class RoundPart {
     }
     ChunkRow chunk = new ChunkIndex(rows).row(pushed.chunk());
     ServerRow server = new Registry(rows).row(pushed.store());
-    return Counters.level(rows).includes(FeatureLevel.V10)
-            && pushed.length() <= bytesMax
+    return pushed.length() <= bytesMax
             && chunk != null
             && chunk.file().equals(part.target())
             && server != null

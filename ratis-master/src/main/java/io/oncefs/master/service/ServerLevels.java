@@ -9,7 +9,6 @@ import io.oncefs.master.model.row.ServerRow;
 import io.oncefs.master.policy.HeartbeatReport;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.cluster.FeatureLevel;
@@ -22,12 +21,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the servers that keep a cluster from using a feature level. Used on the master's loop. */
 final class ServerLevels {
+  private static final int NAMES_MAX = 10;
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final NodeSettings settings;
@@ -37,7 +37,6 @@ final class ServerLevels {
   private final TableViews views;
   private final Liveness liveness;
   private final Clock clock;
-  private final BooleanSupplier hasRestoredStripes;
 
   /**
    * The names of the servers that are in the way.
@@ -49,12 +48,25 @@ final class ServerLevels {
     boolean isEmpty() {
       return outdated.isEmpty() && silent.isEmpty();
     }
+
+    /** Says what an operator must do about them. */
+    String describe() {
+      List<String> steps = new ArrayList<>();
+      if (!outdated.isEmpty()) {
+        steps.add("upgrade " + list(outdated));
+      }
+      if (!silent.isEmpty()) {
+        steps.add("start or remove " + list(silent) + " (no answer, so the version is unknown)");
+      }
+      return String.join("; ", steps);
+    }
+
+    private static String list(List<String> names) {
+      return names.stream().sorted().limit(NAMES_MAX).collect(Collectors.joining(", "))
+          + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+    }
   }
 
-  /**
-   * @param hasRestoredStripes whether the chunkservers hold stripes that restored masters have yet
-   *     to adopt
-   */
   ServerLevels(
       NodeSettings settings,
       CommandLog log,
@@ -62,8 +74,7 @@ final class ServerLevels {
       EventLoop loop,
       TableViews views,
       Liveness liveness,
-      Clock clock,
-      BooleanSupplier hasRestoredStripes) {
+      Clock clock) {
     this.settings = settings;
     this.log = log;
     this.peers = peers;
@@ -71,23 +82,28 @@ final class ServerLevels {
     this.views = views;
     this.liveness = liveness;
     this.clock = clock;
-    this.hasRestoredStripes = hasRestoredStripes;
+  }
+
+  /** Checks the other masters and the chunkservers. */
+  void check(FeatureLevel level, Consumer<Obstacles> then) {
+    checkMasters(
+        level,
+        found -> {
+          checkChunkservers(level, found);
+          then.accept(found);
+        });
   }
 
   /**
-   * Checks the other masters and, for a level that is not automatic, the chunkservers. The masters
-   * are asked each time, because one may have been taken back to an earlier version.
+   * The masters are asked each time, because one may have been taken back to an earlier version.
    */
-  void check(FeatureLevel level, Consumer<Obstacles> then) {
+  void checkMasters(FeatureLevel level, Consumer<Obstacles> then) {
     Obstacles found = new Obstacles(new ArrayList<>(), new ArrayList<>());
     List<NodeId> others = log.status().peers().stream().map(LogStatus.Peer::id).toList();
     Set<NodeId> awaited = new HashSet<>(others);
     Runnable finishIfComplete =
         () -> {
           if (awaited.isEmpty()) {
-            if (!level.isAutomatic()) {
-              checkChunkservers(level, found);
-            }
             then.accept(found);
           }
         };
@@ -119,22 +135,10 @@ final class ServerLevels {
               || !identity.cluster().equals(settings.cluster())
               || !identity.nodeId().equals(node.value())) {
             then.accept(null);
-          } else if (identity.supportedLevel() != FeatureLevel.NOT_REPORTED) {
-            then.accept(identity.supportedLevel());
           } else {
-            // Two releases are called 0.1.0. Only the one that supports level 3 knows this request.
-            call(address, new MasterRequest.WhoAmI(), caller -> then.accept(levelOf(caller)));
+            then.accept(identity.supportedLevel());
           }
         });
-  }
-
-  private static @Nullable Integer levelOf(@Nullable MasterReply replyToWhoAmI) {
-    if (replyToWhoAmI instanceof MasterReply.Caller) {
-      return FeatureLevel.V3.number();
-    }
-    return replyToWhoAmI instanceof Failed failed && failed.isUnknownRequest()
-        ? FeatureLevel.V1.number()
-        : null;
   }
 
   private void call(
@@ -154,9 +158,6 @@ final class ServerLevels {
 
   private void checkChunkservers(FeatureLevel level, Obstacles found) {
     ServerList registered = views.read(views::serverList);
-    // Restored stripes need a level that the backup may lack, and waiting for a lost server would
-    // keep them unreadable. If an outdated one returns, it is refused until it is upgraded.
-    boolean skipsSilent = hasRestoredStripes.getAsBoolean();
     for (ServerRow each : registered.servers()) {
       if (registered.adminState(each.store()).state() == AdminState.LEFT) {
         continue;
@@ -166,9 +167,7 @@ final class ServerLevels {
       if (report == null
           || !report.generation().equals(each.generation())
           || !liveness.isFresh(each.store(), clock.nanos())) {
-        if (!skipsSilent) {
-          found.silent().add(name);
-        }
+        found.silent().add(name);
       } else if (report.supportedLevel() < level.number()) {
         found.outdated().add(name);
       }

@@ -306,17 +306,6 @@ final class TableQueries {
     }
     int max = page(request.max());
     long first = file.edits().firstOffset();
-    if (!request.extents() && file.edits().isRearranged()) {
-      return new Failed(
-          Code.INVALID,
-          request.file()
-              + " was truncated, concatenated, cloned or changed by a transaction;"
-              + " using it needs a newer client");
-    }
-    if (!request.extents() && request.offset() < first) {
-      return new Failed(
-          Code.INVALID, request.file() + " is trimmed; its first readable offset is " + first);
-    }
     ChunkIndex index = new ChunkIndex(rows);
     Result.Refused salvage = request.awaitSalvage() ? index.refusalDuringSalvage(file.id()) : null;
     if (salvage != null) {
@@ -327,11 +316,6 @@ final class TableQueries {
     TimeIndex.Start start =
         since == null ? null : new TimeIndex(rows).seek(file, from, since, now.get().wallMillis());
     List<ChunkInfo> chunks = index.list(file, start == null ? from : start.offset(), max + 1);
-    ChunkId pinned = file.edits().pinned();
-    if (!request.extents() && chunks.isEmpty() && pinned != null) {
-      // An older client finds the length and the predecessor of the next tail in the last chunk.
-      chunks = List.of(index.info(index.existing(pinned)));
-    }
     List<ChunkInfo> listed = chunks.subList(0, Math.min(max, chunks.size()));
     MasterReply.ChunkTimes times =
         start == null

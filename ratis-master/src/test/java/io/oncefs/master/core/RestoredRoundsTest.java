@@ -30,11 +30,12 @@ class RestoredRoundsTest {
 
   @BeforeEach
   void restoreWithAnOpenChunk() {
-    state.apply(new Command.RaiseFeatureLevel(FeatureLevel.V4));
+    state.apply(new Command.RaiseFeatureLevel(FeatureLevel.FLOOR));
     IntStream.rangeClosed(1, 3).forEach(store -> state.register(store, 1));
     file = state.create("/d/f");
     tail = state.tail(file, null).description().chunk();
     state.restore();
+    state.apply(new Command.EndSalvage());
   }
 
   private void sealWithALostRoundAt(long offset) {

@@ -143,14 +143,14 @@ class RevisionsModelTest {
             .toList());
   }
 
-  /** Masters of version 0.2.0 may be applying the same entries. */
+  /** The entries of version 0.2.0 must give the rows that it wrote. */
   @Test
   void noRevisionIsRecordedBelowLevelNine() {
     History history = new History(FeatureLevel.V8);
     history.grow(0, 2, false);
     history.truncate(1);
-    history.state.restore();
     history.grow(2, 2, false);
+
     assertEquals(Revisions.NONE, history.revisions());
 
     history.state.apply(new Command.RaiseFeatureLevel(FeatureLevel.V9));

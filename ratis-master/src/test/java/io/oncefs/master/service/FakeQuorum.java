@@ -9,6 +9,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.PeerStatus;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
+import io.oncefs.master.log.codec.EntryCodec;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.LogEntry;
@@ -57,6 +58,13 @@ public final class FakeQuorum {
       term++;
       next.listeners.forEach(each -> each.becameReadyLeader(term));
     }
+  }
+
+  /** Applies a command on all members, as if an earlier release had logged it. */
+  void applyEarlier(Command command) {
+    AppliedPosition position = new AppliedPosition(term, ++index);
+    byte[] entry = EntryCodec.encode(new LogEntry(new Stamp(1, 1), command));
+    members.forEach(each -> each.apply(position, entry));
   }
 
   /** Logs the next commands, but fails them with an unknown outcome. */

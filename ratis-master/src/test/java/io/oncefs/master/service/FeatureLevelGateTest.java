@@ -1,33 +1,37 @@
 package io.oncefs.master.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
+import io.oncefs.common.Id128;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.model.command.Command;
+import io.oncefs.master.tables.ReadView;
 import io.oncefs.protocol.FileChange;
-import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Retention;
-import io.oncefs.protocol.file.FileProperties.Saved;
-import io.oncefs.protocol.tier.ErasureCode;
-import io.oncefs.protocol.tier.ImageId;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
+/** Tests the raise to the floor, which a leader makes by itself, and that by an administrator. */
 class FeatureLevelGateTest {
   private static final MasterRequest RAISE =
       new MasterRequest.RaiseFeatureLevel(FeatureLevel.LATEST);
+  private static final MasterRequest STAT = new MasterRequest.Stat("/old");
+  private static final int PREVIOUS = FeatureLevel.FLOOR.number();
 
   private MasterCluster cluster;
+  private long requests;
 
   @Test
   void aNewClusterStartsAtTheNewestLevel() {
@@ -37,164 +41,138 @@ class FeatureLevelGateTest {
   }
 
   @Test
-  void anOldMasterKeepsEvenAnEmptyClusterAtItsLevel() {
-    startWithOldThirdMaster(FeatureLevel.V3);
+  void aMasterOfThePreviousReleaseKeepsANewClusterAtTheFloor() {
+    cluster = new MasterCluster(List.of(), Map.of(3, FeatureLevel.FLOOR));
 
-    assertEquals(FeatureLevel.V1, level());
+    assertEquals(FeatureLevel.FLOOR, level());
+    assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3 at host3:9640", RAISE);
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V12")
+  void aLeaderRaisesAnOldClusterToTheFloorAndNoFurther(FeatureLevel stored) {
+    start(stored, Map.of());
+    cluster.lead(2);
+    cluster.advance(5_000);
+
+    assertEquals(FeatureLevel.FLOOR, level());
+    cluster.ask(3, STAT, MasterReply.Status.class);
   }
 
   @Test
-  void aChangeThatAMasterCannotApplyIsRefusedUntilThatMasterIsUpgraded() {
-    startWithOldThirdMaster(FeatureLevel.V1);
+  void nothingIsServedOrLoggedUntilAnOutdatedMasterIsUpgraded() {
+    start(FeatureLevel.V9, Map.of(3, FeatureLevel.V10));
+    long entries = cluster.quorum.entries();
 
-    assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3 at host3:9640", setModified());
-    assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3 at host3:9640", begin());
-    assertEquals(FeatureLevel.V1, level());
+    for (MasterRequest each :
+        List.of(
+            STAT,
+            new MasterRequest.WhoAmI(),
+            new MasterRequest.MakeDirectory(cluster.freshRequest(), "/new", false))) {
+      assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3 at host3:9640", each);
+    }
+    assertRefused(Code.UNAVAILABLE, "not ready", MasterCluster.registration(1, 1));
+    assertEquals(Code.UNAVAILABLE, cluster.ask(2, STAT, Failed.class).code());
+    assertTrue(cluster.nodes.get(0).upgradeStatus().obstacle().contains("upgrade master m3"));
+    cluster.advance(600_000);
+    assertEquals(entries, cluster.quorum.entries());
 
     cluster.levels.clear();
-    cluster.ask(1, setModified(), MasterReply.Status.class);
-    assertEquals(FeatureLevel.V2, level());
+    cluster.advance(500);
+    cluster.ask(1, STAT, MasterReply.Status.class);
+    assertEquals(UpgradeStatus.NONE, cluster.nodes.get(0).upgradeStatus());
   }
 
   @Test
-  void levelThreeSwitchesOnWithAMasterThatSupportsItButDoesNotReportIt() {
-    startWithOldThirdMaster(FeatureLevel.V3);
+  void aSilentMasterDelaysOnlyTheRaiseBeyondTheFloor() {
+    start(FeatureLevel.V8, Map.of(3, FeatureLevel.V8));
+    cluster.unreachable.add(3);
+    cluster.advance(500);
 
-    cluster.ask(1, begin(), MasterReply.Transaction.class);
-
-    assertEquals(FeatureLevel.V3, level());
-    assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3", RAISE);
+    assertEquals(FeatureLevel.FLOOR, level());
+    assertRefused(Code.UPGRADE_REQUIRED, "start or remove master m3", RAISE);
   }
 
   @Test
-  void aSilentMasterDelaysOnlyTheFirstUseOfALevel() {
-    startWithOldThirdMaster(FeatureLevel.V3);
-    cluster.ask(1, setModified(), MasterReply.Status.class);
-    cluster.unreachable.add(2);
+  void aRaiseWhoseAnswerIsLostStillLetsTheLeaderBegin() {
+    start(FeatureLevel.V8, Map.of(3, FeatureLevel.V8));
+    cluster.quorum.loseAnswers(1);
+    cluster.levels.clear();
+    cluster.advance(1_000);
 
-    cluster.ask(1, setModified(), MasterReply.Status.class);
-    assertRefused(Code.UNAVAILABLE, "start or remove master m2", begin());
+    cluster.create("/new");
+  }
+
+  @Test
+  void aHiddenRetentionNeedsTheLevelThatCanPauseIt() {
+    User admin = new User("admin", List.of(), true, false);
+    User alice = new User("alice", List.of(), false, false);
+    cluster =
+        new MasterCluster(
+            List.of(
+                new Command.Change(
+                    new FileChange.SetPermission(nextRequest(), "/", "", "", 0b111_111_111), admin),
+                new Command.Change(
+                    new MasterRequest.MakeDirectory(nextRequest(), "/old", false), alice),
+                new Command.Change(
+                    new FileChange.SetRetention(nextRequest(), "/old", Retention.FOREVER), alice),
+                new Command.Change(
+                    new FileChange.SetRetention(nextRequest(), "/", new Retention(1, 0)), admin)),
+            Map.of(3, FeatureLevel.V11));
+    assertRefused(Code.UPGRADE_REQUIRED, "level 12 on: upgrade master m3", STAT);
+
+    cluster.levels.clear();
+    cluster.advance(500);
+    assertEquals(FeatureLevel.V12, level());
+    assertEquals(List.of("/"), cluster.nodes.get(0).upgradeStatus().pausedRetentions());
+  }
+
+  @Test
+  void aChunkserverBelowTheFloorCanNeitherRegisterNorRenewItsLease() {
+    start(FeatureLevel.V10, Map.of());
+
+    assertRefused(Code.UPGRADE_REQUIRED, "masters' version", registration(1, PREVIOUS - 1));
+    assertRefused(Code.UPGRADE_REQUIRED, "masters' version", heartbeat(PREVIOUS - 1));
   }
 
   @Test
   void raisingNeedsEveryChunkserverAndThenKeepsOldOnesOut() {
-    startWithOldThirdMaster(FeatureLevel.V3);
-    cluster.levels.clear();
-    cluster.ask(1, oldRegistration(1), MasterReply.Registered.class);
+    start(FeatureLevel.FLOOR, Map.of());
+    cluster.ask(1, registration(1, PREVIOUS), MasterReply.Registered.class);
     assertRefused(Code.UPGRADE_REQUIRED, "start or remove chunkserver server1:9650", RAISE);
 
-    cluster.ask(
-        1,
-        new MasterRequest.Heartbeat(
-            MasterCluster.CLUSTER,
-            MasterCluster.store(1),
-            new Generation(1),
-            0,
-            0,
-            0,
-            List.of(),
-            FeatureLevel.NOT_REPORTED));
+    cluster.ask(1, heartbeat(PREVIOUS), MasterReply.HeartbeatAnswer.class);
     assertRefused(Code.UPGRADE_REQUIRED, "upgrade chunkserver server1:9650", RAISE);
 
     cluster.startServer(1, 2);
     cluster.ask(1, RAISE, MasterReply.Noted.class);
     assertEquals(FeatureLevel.LATEST, level());
     assertRefused(
-        Code.UPGRADE_REQUIRED, "feature level " + FeatureLevel.LATEST.number(), oldRegistration(3));
+        Code.UPGRADE_REQUIRED,
+        "feature level " + FeatureLevel.LATEST.number(),
+        registration(3, PREVIOUS));
   }
 
-  @Test
-  void aLostChunkserverDoesNotDelayTheRaiseThatRestoredStripesNeed() {
-    startWithOldThirdMaster(FeatureLevel.V3);
-    cluster.levels.clear();
-    IntStream.rangeClosed(1, 5).forEach(each -> cluster.startServer(each, 1));
-    ChunkId chunk = cluster.tailAt("/coded", 7).description().chunk();
-    cluster.servers.kill(MasterCluster.store(5));
-    cluster.members.forEach(FakeQuorum.Member::restore);
-    cluster.restart(cluster.leader());
-    cluster.advance(15_000);
-    assertRefused(Code.UPGRADE_REQUIRED, "start or remove chunkserver server5:9650", RAISE);
-
-    for (int index = 0; index < 4; index++) {
-      cluster.servers.hold(
-          MasterCluster.store(index + 1),
-          new Fragment(
-              new ImageId(chunk, chunk.value() + 10),
-              FakeServers.at(7),
-              900,
-              new ErasureCode(3, 2),
-              index,
-              false));
-    }
-    cluster.advance(3_000);
-
-    cluster.ask(1, RAISE, MasterReply.Noted.class);
-    assertEquals(FeatureLevel.LATEST, level());
+  private void start(FeatureLevel stored, Map<Integer, FeatureLevel> oldMasters) {
+    cluster =
+        new MasterCluster(
+            List.of(
+                new Command.RaiseFeatureLevel(stored),
+                new Command.Change(new MasterRequest.MakeDirectory(nextRequest(), "/old", false))),
+            oldMasters);
   }
 
-  @Test
-  void anUpgradedClusterIsNotRaisedByANewLeader() {
-    startWithOldThirdMaster(FeatureLevel.V3);
-    cluster.levels.clear();
-
-    cluster.lead(2);
-    cluster.advance(5_000);
-
-    assertEquals(FeatureLevel.V1, level());
-  }
-
-  @Test
-  void onlyASnapshotThatIsTakenAtLevelFourSavesProperties() {
-    startWithOldThirdMaster(FeatureLevel.V3);
-    cluster.create("/d/file");
-    Retention retention = new Retention(0, 1 << 30);
-    cluster.ask(
-        1,
-        new FileChange.SetRetention(cluster.freshRequest(), "/d/file", retention),
-        MasterReply.class);
-    snapshot("/before");
-
-    cluster.levels.clear();
-    cluster.ask(1, RAISE, MasterReply.Noted.class);
-    snapshot("/after");
-
-    assertNull(saved("/before/file"));
-    assertEquals(Saved.NONE, saved("/after"));
-    assertEquals(new Saved(false, retention, "", null, null), saved("/after/file"));
-  }
-
-  private void snapshot(String path) {
-    cluster.ask(
-        1, new FileChange.CreateSnapshot(cluster.freshRequest(), path, "/d"), MasterReply.class);
-    cluster.advance(1_500);
-  }
-
-  private Saved saved(String path) {
-    return cluster
-        .ask(1, new MasterRequest.GetProperties(path, null), MasterReply.Properties.class)
-        .properties()
-        .saved();
-  }
-
-  private void startWithOldThirdMaster(FeatureLevel level) {
-    cluster = new MasterCluster(MasterCluster.MAINTENANCE, Map.of(3, level));
-    cluster.create("/file");
+  private RequestId nextRequest() {
+    return new RequestId(new Id128(7, 7), ++requests);
   }
 
   private FeatureLevel level() {
-    cluster.advance(1_500);
-    return cluster.nodes.get(0).status().featureLevel();
+    try (ReadView view = cluster.members.get(0).tables().view()) {
+      return Counters.level(view::rows);
+    }
   }
 
-  private MasterRequest setModified() {
-    return new FileChange.SetModified(cluster.freshRequest(), "/file", 1);
-  }
-
-  private MasterRequest begin() {
-    return new TransactionChange.BeginTransaction(cluster.freshRequest(), "name", 1, 60_000);
-  }
-
-  private static MasterRequest oldRegistration(long generation) {
+  private static MasterRequest registration(long generation, int supportedLevel) {
     return new MasterRequest.RegisterServer(
         MasterCluster.CLUSTER,
         MasterCluster.store(1),
@@ -204,7 +182,19 @@ class FeatureLevelGateTest {
         "",
         "",
         null,
-        FeatureLevel.NOT_REPORTED);
+        supportedLevel);
+  }
+
+  private static MasterRequest heartbeat(int supportedLevel) {
+    return new MasterRequest.Heartbeat(
+        MasterCluster.CLUSTER,
+        MasterCluster.store(1),
+        new Generation(1),
+        0,
+        0,
+        0,
+        List.of(),
+        supportedLevel);
   }
 
   private void assertRefused(Code code, String words, MasterRequest request) {

@@ -9,7 +9,6 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionStatus;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +25,6 @@ class ForeignCommitTest {
 
   @Test
   void aCommitThatNamesAnotherClusterIsOnlyBegun() {
-    cluster.ask(1, new MasterRequest.RaiseFeatureLevel(FeatureLevel.V10), MasterReply.Noted.class);
     ClusterId own =
         cluster.ask(1, new MasterRequest.Identify(), MasterReply.Identity.class).cluster();
 

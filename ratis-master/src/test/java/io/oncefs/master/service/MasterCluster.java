@@ -16,6 +16,7 @@ import io.oncefs.common.config.VoteTimeouts;
 import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.model.command.Command;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
@@ -59,7 +60,7 @@ public final class MasterCluster {
   /** The masters that the others cannot ask for their version. */
   final Set<Integer> unreachable = new HashSet<>();
 
-  /** The newest levels of the masters that answer like version 0.1.0. */
+  /** The newest levels of the masters that answer like an earlier release. */
   final Map<Integer, FeatureLevel> levels;
 
   private long requests;
@@ -80,21 +81,30 @@ public final class MasterCluster {
   }
 
   public MasterCluster(MaintenanceSettings maintenance) {
-    this(maintenance, Map.of());
+    this(maintenance, VoteTimeouts.DEFAULT);
   }
 
-  MasterCluster(MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters) {
-    this(maintenance, oldMasters, VoteTimeouts.DEFAULT);
+  MasterCluster(MaintenanceSettings maintenance, VoteTimeouts votes) {
+    this(maintenance, votes, List.of(), Map.of());
   }
 
-  MasterCluster(
-      MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters, VoteTimeouts votes) {
+  /** Starts the masters on the tables that an earlier release has written with these commands. */
+  MasterCluster(List<Command> history, Map<Integer, FeatureLevel> oldMasters) {
+    this(MAINTENANCE, VoteTimeouts.DEFAULT, history, oldMasters);
+  }
+
+  private MasterCluster(
+      MaintenanceSettings maintenance,
+      VoteTimeouts votes,
+      List<Command> history,
+      Map<Integer, FeatureLevel> oldMasters) {
     this.votes = votes;
     this.maintenance = maintenance;
     this.levels = new HashMap<>(oldMasters);
     for (int i = 1; i <= 3; i++) {
       members.add(quorum.join("m" + i));
     }
+    history.forEach(quorum::applyEarlier);
     for (FakeQuorum.Member member : members) {
       metrics.add(new MetricRegistry());
       nodes.add(node(member, metrics.get(metrics.size() - 1)));
@@ -143,7 +153,7 @@ public final class MasterCluster {
     }
   }
 
-  /** Returns what a master of version 0.1.0 with this newest level would have answered. */
+  /** Returns what a master with this newest level would have answered. */
   private static MasterReply asVersion(FeatureLevel level, MasterReply reply) {
     if (level != null && reply instanceof MasterReply.Identity it) {
       return new MasterReply.Identity(
@@ -151,16 +161,13 @@ public final class MasterCluster {
           it.nodeId(),
           it.leader(),
           it.room(),
-          "0.1.0",
+          it.version(),
           it.term(),
           it.orphanedAt(),
-          FeatureLevel.NOT_REPORTED,
+          level.number(),
           "");
     }
-    return level == FeatureLevel.V1
-        ? new MasterReply.Failed(
-            MasterReply.Failed.Code.INVALID, "the request is missing or newer than this process")
-        : reply;
+    return reply;
   }
 
   public SimHost host() {

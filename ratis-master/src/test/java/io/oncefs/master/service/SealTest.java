@@ -29,7 +29,6 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.cluster.AdminState;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -206,7 +205,7 @@ class SealTest {
   @Test
   void aLongVoteTimeoutMakesASealWaitForTheLastReplica() {
     MasterCluster patient =
-        new MasterCluster(MasterCluster.MAINTENANCE, Map.of(), new VoteTimeouts(12_000_000_000L));
+        new MasterCluster(MasterCluster.MAINTENANCE, new VoteTimeouts(12_000_000_000L));
     for (int number = 1; number <= 3; number++) {
       patient.startServer(number, 1);
     }

@@ -151,9 +151,6 @@ final class ActiveFile {
 
   private CompletableFuture<Void> noteFailure(Throwable thrown) {
     Failure failure = OperationFailed.failureOf(thrown);
-    if (!link.canPostpone()) {
-      return OperationFailed.future(failure);
-    }
     return link.askSource(new MasterRequest.StatFile(copy.source), MasterReply.Status.class)
         .handle((reply, unknown) -> {
           dueNanos = link.now() + (problem == null ? PAUSE_NANOS_MIN : RETRY_NANOS);

@@ -101,12 +101,9 @@ final class ActiveFiles {
 
   /**
    * Waits for work on a file for at most some time, and yields whether it has ended. It waits until
-   * the end if the target cannot postpone files, or if too many are copied in the background.
+   * the end if too many are copied in the background.
    */
   CompletableFuture<Boolean> await(ActiveFile file, CompletableFuture<Void> work, long nanos) {
-    if (!link.canPostpone()) {
-      return work.thenApply(done -> true);
-    }
     return link.within(nanos, work)
         .thenCompose(ended -> {
           background.removeIf(each -> !each.isBusy());

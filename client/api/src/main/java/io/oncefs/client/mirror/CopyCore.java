@@ -366,12 +366,8 @@ final class CopyCore {
     return enter(new Listing(next), new CopyEffect.ListExtents(offset));
   }
 
-  /**
-   * Takes the source's extents, and cuts or trims the copy if the source was.
-   *
-   * @param inherits whether copies get their sources' revisions
-   */
-  CopyEffect onListed(MasterReply.Chunks page, boolean inherits) {
+  /** Takes the source's extents, and cuts or trims the copy if the source was. */
+  CopyEffect onListed(MasterReply.Chunks page) {
     Task next = in(Listing.class).next();
     layout = page.layoutOrPlain();
     extents.clear();
@@ -379,10 +375,10 @@ final class CopyCore {
     releasedLength = endOf(new Prefix(releasedLength, truncations));
     released.forEach(each -> releasedLength = Math.max(releasedLength, endOf(each)));
     released.clear();
-    return change(new Editing(next), new CopyEffect.Edit(followEdits(inherits)));
+    return change(new Editing(next), new CopyEffect.Edit(followEdits()));
   }
 
-  private List<MirrorStep> followEdits(boolean inherits) {
+  private List<MirrorStep> followEdits() {
     Truncations cuts = layout.truncations();
     List<MirrorStep> edits = new ArrayList<>();
     if (cuts.count() > truncations) {
@@ -392,7 +388,7 @@ final class CopyCore {
       length = Math.min(length, unchanged);
     }
     Revisions inherited = layout.revisions().forCopyOf(source);
-    if (inherits && (!edits.isEmpty() || !inherited.equals(revisions))) {
+    if (!edits.isEmpty() || !inherited.equals(revisions)) {
       revisions = inherited;
       edits.add(
           new MirrorStep.Inherit(

@@ -86,7 +86,7 @@ final class FileCopy {
       return link.askSource(
               new MasterRequest.ListChunks(source, list.offset(), EXTENTS_PER_LIST, true),
               MasterReply.Chunks.class)
-          .thenApply(page -> core.onListed(page, link.inherits()));
+          .thenApply(core::onListed);
     } else if (effect instanceof CopyEffect.Reuse reuse) {
       MasterRequest copies =
           new MasterRequest.ListCopies(link.settings.target(), List.of(source), 0, false);

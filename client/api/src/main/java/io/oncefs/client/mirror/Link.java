@@ -58,9 +58,6 @@ final class Link {
   /** Fails when the session must end for a reason that its background work has found. */
   final CompletableFuture<Void> broken = new CompletableFuture<>();
 
-  /** The source as the target has recorded it; null if the target is below feature level 9. */
-  @Nullable SourceCluster sourceCluster;
-
   private final Host host;
   private final Clock clock;
   private final EventLoop loop;
@@ -103,16 +100,6 @@ final class Link {
 
   long now() {
     return clock.nanos();
-  }
-
-  /** Returns whether the target can continue without a file that is late. */
-  boolean canPostpone() {
-    return sourceCluster != null;
-  }
-
-  /** Returns whether copies get their sources' revisions, quotas, policies and snapshots. */
-  boolean inherits() {
-    return sourceCluster != null && sourceCluster.recordsRevisions();
   }
 
   void abandon(Failure cause) {

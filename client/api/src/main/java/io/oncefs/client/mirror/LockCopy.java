@@ -1,11 +1,8 @@
 package io.oncefs.client.mirror;
 
-import io.oncefs.client.core.Failure;
-import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.LockEntry;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.TreeLock;
 import io.oncefs.protocol.mirror.MirrorStep;
 import java.util.ArrayList;
@@ -16,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Gives the directories of a mirror the locks of their sources. The mirror's own directory also
@@ -24,13 +20,10 @@ import java.util.function.Consumer;
  * often the source cluster's locks have changed.
  */
 final class LockCopy {
-  /**
-   * The target may have been upgraded or restored meanwhile, or may have got further directories.
-   */
+  /** The target may have been restored meanwhile, or may have got further directories. */
   private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final Link link;
-  private final Consumer<String> warn;
 
   /** The source's count of changes at the last attempt, and when that began. */
   private long attemptedChanges;
@@ -40,27 +33,19 @@ final class LockCopy {
   /** Whether the last attempt has succeeded, at a time when the copy had all directories. */
   private boolean complete;
 
-  private String problem = "";
-
-  LockCopy(Link link, Consumer<String> warn) {
+  LockCopy(Link link) {
     this.link = link;
-    this.warn = warn;
-  }
-
-  /** Returns why the locks cannot be copied, or the empty text. */
-  String problem() {
-    return problem;
   }
 
   /**
-   * Copies the locks if they may differ. A target that is too old for them still gets the files.
+   * Copies the locks if they may differ.
    *
    * @param caughtUp whether the copy has everything up to the page that has reported the count
    */
   CompletableFuture<Void> copyIfDue(long changes, boolean caughtUp) {
     boolean due =
         changes != attemptedChanges
-            || (!complete && caughtUp && problem.isEmpty())
+            || (!complete && caughtUp)
             || link.now() - attemptedNanos >= REPEAT_NANOS;
     if (changes == 0 || !due) {
       return Link.done();
@@ -68,39 +53,13 @@ final class LockCopy {
     attemptedChanges = changes;
     attemptedNanos = link.now();
     complete = false;
-    return differences()
-        .thenCompose(link::apply)
-        .thenRun(() -> {
-          complete = caughtUp;
-          problem = "";
-        })
-        .exceptionallyCompose(this::onFailed);
-  }
-
-  private CompletableFuture<Void> onFailed(Throwable thrown) {
-    if (OperationFailed.failureOf(thrown).kind() != Failure.Kind.UPGRADE_REQUIRED) {
-      return CompletableFuture.failedFuture(thrown);
-    }
-    if (problem.isEmpty()) {
-      problem =
-          "the files are copied without their locks, because the target is below feature level 10";
-      warn.accept(problem);
-    }
-    return Link.done();
+    return differences().thenCompose(link::apply).thenRun(() -> complete = caughtUp);
   }
 
   /** Yields the steps that give the target exactly the source's locks. */
   CompletableFuture<List<MirrorStep.SetLock>> differences() {
     return list(link)
-        .thenCompose(wanted -> listTarget().thenApply(actual -> compare(wanted, actual)));
-  }
-
-  private CompletableFuture<List<LockEntry>> listTarget() {
-    return link.askTarget(new MasterRequest.WhoAmI(), MasterReply.Caller.class)
-        .thenCompose(target ->
-            target.featureLevel() < FeatureLevel.V10.number()
-                ? CompletableFuture.completedFuture(List.of())
-                : list(link.reversed()));
+        .thenCompose(wanted -> list(link.reversed()).thenApply(actual -> compare(wanted, actual)));
   }
 
   private static CompletableFuture<List<LockEntry>> list(Link from) {

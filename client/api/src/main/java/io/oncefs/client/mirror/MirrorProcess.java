@@ -1,6 +1,7 @@
 package io.oncefs.client.mirror;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.FeedReader;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.AttemptTimeout;
@@ -36,7 +37,7 @@ public final class MirrorProcess implements AutoCloseable {
   private final AtomicLong copiedBytes = new AtomicLong();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private String lastMessage = "";
-  private MirrorSession.@Nullable Applied applied;
+  private @Nullable FeedReader applied;
   private boolean parentsCompared;
   private Consumer<Failure> onReport = failure -> {};
 

@@ -10,19 +10,13 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.Steps;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedPosition;
-import io.oncefs.protocol.file.EntryState;
-import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.MirrorStep;
-import io.oncefs.protocol.mirror.SourceCluster;
 import io.oncefs.protocol.mirror.SwitchStage;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,7 +30,6 @@ final class MirrorSession {
   private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long RULES_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LEVEL_POLL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final Link link;
   private final MirrorSettings settings;
@@ -49,20 +42,10 @@ final class MirrorSession {
   private final Completeness completeness;
   private boolean stagingCleared;
   private final Runnable onProgress;
-  private final Consumer<String> warn;
   private final Consumer<Failure> onReport;
 
-  /** The keys of the policies that could not be copied. */
-  private final Set<String> reportedKeys = new HashSet<>();
-
-  private @Nullable Applied applied;
-
-  /**
-   * The reader as it was after the last page that was applied completely.
-   *
-   * @param inherited whether its listing has copied what needs feature level 9
-   */
-  record Applied(FeedReader reader, boolean inherited) {}
+  /** The reader as it was after the last page that was applied completely. */
+  private @Nullable FeedReader applied;
 
   /**
    * @param applied what {@link #applied} returned for the previous session
@@ -72,13 +55,12 @@ final class MirrorSession {
   MirrorSession(
       Link link,
       long holder,
-      @Nullable Applied applied,
+      @Nullable FeedReader applied,
       Runnable onProgress,
       Consumer<String> warn,
       Consumer<Failure> onReport) {
     this.applied = applied;
     this.onProgress = onProgress;
-    this.warn = warn;
     this.onReport = onReport;
     this.link = link;
     this.settings = link.settings;
@@ -86,7 +68,7 @@ final class MirrorSession {
     this.active = new ActiveFiles(link);
     this.snapshots = new SourceSnapshots(link);
     this.root = new SourceRoot(link, snapshots);
-    this.locks = new LockCopy(link, warn);
+    this.locks = new LockCopy(link);
     this.names = new TransactionNames(link, warn);
     this.completeness = new Completeness(active, names);
   }
@@ -95,7 +77,7 @@ final class MirrorSession {
    * Returns the reader with which the next session can continue a listing, or null if there is
    * none.
    */
-  @Nullable Applied applied() {
+  @Nullable FeedReader applied() {
     return applied;
   }
 
@@ -104,22 +86,12 @@ final class MirrorSession {
     return status()
         .thenCompose(known -> known.isEmpty() ? prepareSource() : checkSource(known.get()))
         .thenCompose(start ->
-            describeSource()
-                .thenCompose(cluster -> {
-                  link.sourceCluster = cluster.orElse(null);
-                  return link.step(
-                      new MirrorStep.Attach(
-                          holder,
-                          settings.source(),
-                          start,
-                          settings.failback(),
-                          link.sourceCluster),
-                      MasterReply.Status.class);
-                }))
-
-        // A new cluster chooses its level with its first change, and a follower may not have known
-        // it.
-        .thenCompose(attached -> link.inherits() ? completedFuture(true) : requireSameLevels())
+            link.identifySource()
+                .thenCompose(cluster ->
+                    link.step(
+                        new MirrorStep.Attach(
+                            holder, settings.source(), start, settings.failback(), cluster),
+                        MasterReply.Status.class)))
         .thenCompose(attached -> status())
         .thenCompose(status ->
             status
@@ -129,15 +101,6 @@ final class MirrorSession {
 
   private CompletableFuture<Optional<MirrorStatus>> status() {
     return link.targetStatus();
-  }
-
-  /** Yields nothing if the target cannot record its source. */
-  private CompletableFuture<Optional<SourceCluster>> describeSource() {
-    return link.askTarget(new MasterRequest.WhoAmI(), MasterReply.Caller.class)
-        .thenCompose(target ->
-            target.featureLevel() < FeatureLevel.V9.number()
-                ? completedFuture(Optional.empty())
-                : link.identifySource().thenApply(Optional::of));
   }
 
   private CompletableFuture<FeedPosition> prepareSource() {
@@ -207,21 +170,21 @@ final class MirrorSession {
     completeness.resumeAt(status.progress());
     return CompletableFuture.anyOf(
         link.broken,
-        link.repeat(() -> link.inherits() ? copyRules() : watchLevels()),
+        link.repeat(this::copyRules),
         link.repeat(() ->
             link.pause(HEARTBEAT_NANOS)
                 .thenCompose(paused ->
                     link.apply(
                         List.of(new MirrorStep.Heartbeat(active.lagMillis(), reportProblem()))))
                 .thenApply(sent -> true)),
-        load(status, feed).thenCompose(loaded -> runRounds(feed)));
+        load(status).thenCompose(loaded -> runRounds(feed)));
   }
 
-  /** Returns the problem for the next heartbeat. A target below feature level 9 takes none. */
+  /** Returns the problem for the next heartbeat. */
   private String reportProblem() {
     Failure failure = active.problem();
     if (failure == null) {
-      return link.canPostpone() ? locks.problem() : "";
+      return "";
     }
     onReport.accept(failure);
     return failure.message();
@@ -240,39 +203,22 @@ final class MirrorSession {
         .thenApply(paused -> true);
   }
 
-  /**
-   * Ends the session when a feature level was raised, so that the next one copies what that allows.
-   */
-  private CompletableFuture<Boolean> watchLevels() {
-    return link.pause(LEVEL_POLL_NANOS).thenCompose(paused -> requireSameLevels());
-  }
-
-  private CompletableFuture<Boolean> requireSameLevels() {
-    return describeSource()
-        .thenCompose(source ->
-            source.equals(Optional.ofNullable(link.sourceCluster))
-                ? completedFuture(true)
-                : Link.retry("a feature level was raised"));
-  }
-
   /** The previous session may have finished its listing while the copy was still incomplete. */
   private FeedReader readerAt(MirrorStep.Progress recorded) {
     FeedCursor cursor = new FeedCursor(recorded.position(), recorded.listing());
-    FeedReader before =
-        applied != null && applied.inherited() == link.inherits() ? applied.reader() : null;
-    return before != null
-            && before.cursor().position().equals(cursor.position())
-            && (cursor.listing() || !before.cursor().listing())
-        ? before.copy()
+    return applied != null
+            && applied.cursor().position().equals(cursor.position())
+            && (cursor.listing() || !applied.cursor().listing())
+        ? applied.copy()
         : new FeedReader(settings.source(), cursor, settings.pageSize(), true);
   }
 
   /** The target does not record what an incomplete copy lacks, so that may be anything. */
-  private CompletableFuture<Void> load(MirrorStatus status, FeedReader feed) {
+  private CompletableFuture<Void> load(MirrorStatus status) {
     return (status.phase() == MirrorStatus.Phase.COPYING
             ? names.copyAll(settings.failback() || status.details().stage().isReversing())
             : !status.progress().listing() ? Link.done() : names.findArrived())
-        .thenCompose(copied -> listAgainIfExposed(feed))
+        .thenCompose(copied -> snapshots.refresh())
         .thenCompose(listed -> active.load())
         .thenRun(() -> {
           if (status.progress().listing()) {
@@ -292,9 +238,6 @@ final class MirrorSession {
     return link.askSource(feed.request(waitMillis), MasterReply.FeedPage.class)
         .thenCompose(page -> {
           List<Delivery> events = feed.accept(page);
-          if (!link.inherits()) {
-            events.forEach(each -> warnIfEncrypted(each.event()));
-          }
           CompletableFuture<Void> changes =
               events.isEmpty() && !feed.cursor().equals(before)
                   ? recordProgress(feed)
@@ -309,13 +252,13 @@ final class MirrorSession {
             polled -> completeness.hasChanged(feed.cursor()) ? recordProgress(feed) : Link.done())
         .thenCompose(recorded -> {
           onProgress.run();
-          return feed.isCaughtUp() && !names.areMissing() ? onCaughtUp(feed, began) : Link.done();
+          return feed.isCaughtUp() && !names.areMissing() ? onCaughtUp(began) : Link.done();
         });
   }
 
   private CompletableFuture<Void> onPageApplied(
       FeedReader feed, List<Delivery> events, boolean more, long beganNanos) {
-    applied = new Applied(feed.copy(), link.inherits());
+    applied = feed.copy();
     root.onApplied(events);
     if (events.stream().anyMatch(each -> root.isRoot(each.event()))) {
       // A switchover has frozen the source, and waits for the last bytes.
@@ -326,23 +269,6 @@ final class MirrorSession {
     }
     active.onFeedApplied(beganNanos);
     return names.onFeedApplied(beganNanos);
-  }
-
-  /** A target below feature level 9 gets no policies, so it cannot report their keys itself. */
-  private void warnIfEncrypted(FeedEvent event) {
-    FeedEvent.Detail detail = event.detail();
-    EntryState state = detail == null ? null : detail.state();
-    EntryState.Extras extras = state == null ? null : state.extras();
-    FileProperties.Policy policy = extras == null ? null : extras.policy();
-    if (policy != null && !policy.key().isEmpty() && reportedKeys.add(policy.key())) {
-      warn.accept(
-          "the source encrypts "
-              + event.path()
-              + " with the key "
-              + policy.key()
-              + ", but the target is below feature level 9; a storage policy there moves the"
-              + " copy to its tier without encryption");
-    }
   }
 
   private CompletableFuture<Void> recordProgress(FeedReader feed) {
@@ -360,7 +286,7 @@ final class MirrorSession {
         .thenCompose(found ->
             arrivals.stream().anyMatch(each -> each.subject().directory())
                 ? snapshots.refresh()
-                : completedFuture(List.<String>of()));
+                : Link.done());
   }
 
   private CompletableFuture<Void> apply(List<Delivery> events) {
@@ -385,30 +311,12 @@ final class MirrorSession {
     return applied.thenCompose(done -> apply(rest));
   }
 
-  private CompletableFuture<Void> onCaughtUp(FeedReader feed, long nanos) {
+  private CompletableFuture<Void> onCaughtUp(long nanos) {
     active.onCaughtUp(nanos);
     if (stagingCleared || !completeness.isComplete() || active.hasLate()) {
       return Link.done();
     }
     stagingCleared = true;
-    return link.apply(List.of(new MirrorStep.ClearStaging()))
-        .thenCompose(cleared -> active.load())
-        // A snapshot that was renamed has the path of its copy only now.
-        .thenCompose(loaded -> listAgainIfExposed(feed));
-  }
-
-  /**
-   * The listing exempts the copies of snapshots, and the target refuses a promotion until it ends.
-   */
-  private CompletableFuture<Void> listAgainIfExposed(FeedReader feed) {
-    return snapshots
-        .isAnyCopyExposed()
-        .thenCompose(exposed -> {
-          if (!exposed) {
-            return Link.done();
-          }
-          feed.listAgain();
-          return recordProgress(feed);
-        });
+    return link.apply(List.of(new MirrorStep.ClearStaging())).thenCompose(cleared -> active.load());
   }
 }

@@ -111,7 +111,7 @@ final class NamespaceReplay {
   }
 
   private EntryState.@Nullable CopyOf copyOf(@Nullable EntryState state) {
-    EntryState.Extras extras = state == null || !link.inherits() ? null : state.extras();
+    EntryState.Extras extras = state == null ? null : state.extras();
     return extras == null ? null : extras.copyOf();
   }
 

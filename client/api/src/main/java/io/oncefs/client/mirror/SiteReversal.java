@@ -102,9 +102,6 @@ final class SiteReversal {
     private SwitchState onCompared(boolean sameSite) {
       if (!sameSite || !promoted.source().equals(settings.target())) {
         return failed(SwitchChecks.otherSource(promoted));
-      } else if (!peer.cluster().recordsRevisions()) {
-        return failed(
-            Kind.UPGRADE_REQUIRED, "source: a reversal needs feature level 9 on both clusters");
       }
       invariant(promoted.phase() == Phase.PROMOTED, "%s has not taken over", promoted);
       return new MovingAside(peer, mirror);

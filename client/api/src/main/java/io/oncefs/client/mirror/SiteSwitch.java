@@ -96,7 +96,7 @@ public final class SiteSwitch implements AutoCloseable {
     } else if (effect instanceof SwitchEffect.Apply apply) {
       return into(apply.site()).guarded(apply.mirror(), apply.steps());
     } else if (effect instanceof SwitchEffect.CopyLocks copy) {
-      return new LockCopy(forward, log)
+      return new LockCopy(forward)
           .differences()
           .thenCompose(steps ->
               forward.inOrder(

@@ -171,11 +171,11 @@ final class Switchover {
                 + " is not the directory of a mirror; see `oncefs mirror status`");
       }
       SourceCluster recorded = target.details().cluster();
-      if (recorded == null || !recorded.recordsRevisions()) {
+      if (recorded == null) {
         return failed(
             Kind.UPGRADE_REQUIRED,
-            "a switchover needs feature level 9 on both clusters, and a mirror process of version"
-                + " 0.3.0 or later");
+            "an early version has made this mirror; first run it with this version, until it is"
+                + " following");
       } else if (!recorded.id().equals(from.id()) || !target.source().equals(settings.source())) {
         return failed(SwitchChecks.otherSource(target));
       }
@@ -356,7 +356,7 @@ final class Switchover {
     }
   }
 
-  /** The mirror's process may be too old to copy locks, or may not have copied the latest. */
+  /** The mirror's process may not have copied the latest locks. */
   private record CopyingLocks(Wait waiting) implements Draining {
     @Override
     public SwitchEffect effect() {

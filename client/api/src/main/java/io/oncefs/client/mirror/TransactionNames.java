@@ -74,7 +74,7 @@ final class TransactionNames {
         .thenAccept(remaining -> warnOf(unknown(remaining, known)));
   }
 
-  /** Yields false if the target cannot do it: below feature level 9, or without that feed. */
+  /** Yields false if the target lacks that feed. */
   private CompletableFuture<Boolean> forget(FeedPosition feed, Set<String> known) {
     return atTarget("/")
         .thenCompose(all -> {
@@ -87,7 +87,7 @@ final class TransactionNames {
         .thenApply(forgotten -> true)
         .exceptionallyCompose(thrown -> {
           Failure.Kind kind = OperationFailed.failureOf(thrown).kind();
-          return kind == Failure.Kind.UPGRADE_REQUIRED || kind == Failure.Kind.NOT_FOUND
+          return kind == Failure.Kind.NOT_FOUND
               ? completedFuture(false)
               : CompletableFuture.failedFuture(thrown);
         });

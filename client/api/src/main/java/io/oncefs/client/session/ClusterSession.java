@@ -391,8 +391,8 @@ public final class ClusterSession implements AutoCloseable {
   }
 
   /**
-   * Opens a reader of a file that was just looked up, and measures the file. Unless the masters are
-   * older than version 0.5.0, that takes no further request to them.
+   * Opens a reader of a file that was just looked up, and measures the file. That takes no further
+   * request to the masters.
    */
   public CompletableFuture<OpenedReader> open(FoundFile found) {
     return current.context.onLoop(() -> {

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a reader's lookup of a path.
  *
- * @param contents null for a directory, if the caller may not read the file, or if the masters are
- *     older than version 0.5.0
+ * @param contents null for a directory, or if the caller may not read the file
  * @param context that of the cluster which the client knew before the lookup
  * @param askedNanos a time before the lookup was sent
  */

@@ -32,10 +32,7 @@ public final class SmallTransactions {
    */
   public static final Set<Failure.Kind> MUST_STAGE =
       Set.of(
-          Failure.Kind.PRECONDITION_FAILED,
-          Failure.Kind.UPGRADE_REQUIRED,
-          Failure.Kind.PERMISSION_DENIED,
-          Failure.Kind.NOT_FOUND);
+          Failure.Kind.PRECONDITION_FAILED, Failure.Kind.PERMISSION_DENIED, Failure.Kind.NOT_FOUND);
 
   private final ClusterSession session;
   private final MasterClient masters;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.MasterReply;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,7 +19,6 @@ class MirrorFailuresTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "/a is a mirror, which is read-only until `oncefs mirror promote`",
         "/a is a mirror, which is read-only; write to the source that `oncefs mirror status` names",
         "/a is read-only, because a switchover is moving its writers to another site",
         "the file was moved to /a, because another site has taken over; write to that site"
@@ -33,14 +33,11 @@ class MirrorFailuresTest {
             .isRefusedByMirror());
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        " until `oncefs mirror promote`",
-        "; write to the source that `oncefs mirror status` names"
-      })
-  void recognizesAPrimaryButNotAPathWithItsWords(String advice) {
-    String message = "the file is in a mirror, which is read-only" + advice;
+  @Test
+  void recognizesAPrimaryButNotAPathWithItsWords() {
+    String message =
+        "the file is in a mirror, which is read-only; write to the source that `oncefs mirror"
+            + " status` names";
     assertTrue(ofPrimary(message).isRefusedByMirror());
     assertFalse(ofPrimary("permission denied: /" + message).isRefusedByMirror());
   }

@@ -6,6 +6,9 @@ import io.oncefs.common.Checks;
  * Says which log entries, rows and requests a cluster may use. The number of a level is also the
  * format version of the masters' data. A cluster's level never decreases, and a server that does
  * not support it cannot take part.
+ *
+ * <p>A cluster serves requests only from {@link #FLOOR} on. The lower levels matter only to the
+ * masters' core, which applies old log entries as their release did.
  */
 public enum FeatureLevel {
   /** Files, appends and the trash. */
@@ -36,15 +39,19 @@ public enum FeatureLevel {
   V10,
   /**
    * Adds the index of the chunks that are off their goal. Retention pauses after a lock is
-   * weakened, and a locked file can lose a replication that the cluster cannot meet.
+   * weakened, and a locked file can lose a replication that the cluster cannot meet. The newest
+   * level of version 0.5.0.
    */
-  V11;
+  V11,
+
+  /** Adds the pause of the retentions that a user's retention hid at level 3. */
+  V12;
 
   /** The newest level that this build supports. */
-  public static final FeatureLevel LATEST = V11;
+  public static final FeatureLevel LATEST = V12;
 
-  /** What a server of version 0.1.0 reports as its newest level. */
-  public static final int NOT_REPORTED = 0;
+  /** The newest level of the previous release. A leader raises a lower cluster before it serves. */
+  public static final FeatureLevel FLOOR = V11;
 
   /**
    * Returns the level with a number.
@@ -68,14 +75,5 @@ public enum FeatureLevel {
   /** Whether a cluster at this level may use what the other level brings. */
   public boolean includes(FeatureLevel other) {
     return compareTo(other) >= 0;
-  }
-
-  /**
-   * Whether a cluster reaches this level with the first call that needs it, provided that every
-   * master supports it. Such a level needs nothing new of the chunkservers. The other levels are
-   * raised by an administrator.
-   */
-  public boolean isAutomatic() {
-    return V3.includes(this);
   }
 }

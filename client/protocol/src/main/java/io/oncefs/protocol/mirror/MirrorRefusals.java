@@ -11,10 +11,6 @@ public final class MirrorRefusals {
   private static final String READ_ONLY =
       " a mirror, which is read-only; write to the source that `oncefs mirror status` names";
 
-  /** The wording of older servers. */
-  private static final String UNTIL_PROMOTED =
-      " a mirror, which is read-only until `oncefs mirror promote`";
-
   private static final String SWITCHING =
       " is read-only, because a switchover is moving its writers to another site";
   private static final String TAKEN_OVER =
@@ -41,11 +37,11 @@ public final class MirrorRefusals {
    * these.
    */
   public static boolean isFromPrimary(String message) {
-    return message.equals(BY_PRIMARY) || message.equals(FILE + UNTIL_PROMOTED);
+    return message.equals(BY_PRIMARY);
   }
 
   /** Returns whether a master's message with the code {@code READ_ONLY} is one of these. */
   public static boolean isFromMaster(String message) {
-    return Stream.of(READ_ONLY, UNTIL_PROMOTED, SWITCHING, TAKEN_OVER).anyMatch(message::endsWith);
+    return Stream.of(READ_ONLY, SWITCHING, TAKEN_OVER).anyMatch(message::endsWith);
   }
 }

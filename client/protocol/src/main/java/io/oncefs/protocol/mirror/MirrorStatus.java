@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param problem why it cannot continue; empty if it can
  * @param silentMillis how long ago its process last reported; {@link #UNKNOWN} if the master does
  *     not say
- * @param details {@link Details#NONE} if the master is of version 0.2.0
  */
 public record MirrorStatus(
     String path,
@@ -37,17 +36,16 @@ public record MirrorStatus(
   public static final long STOPPED_AFTER_MILLIS = 30_000;
 
   /**
-   * What masters say about a mirror since version 0.3.0.
+   * How a mirror relates to the other site, and what it lacks.
    *
-   * @param cluster null until a process has attached at feature level 9
+   * @param cluster null for a mirror of an early release, until a process has attached again
    * @param sourceMirror for a mirror that has changed its direction, the id of the one that it has
    *     replaced on the other site; otherwise 0
    * @param diverged the path of its directory of diverged data; empty if there is none
    * @param late whether some copies are {@linkplain MirrorStep.Postpone postponed}
    * @param incomplete the paths of the first of those, and of the entries that were moved in and
    *     are not complete; empty in a list of all mirrors
-   * @param warning why data that the source encrypts is not encrypted here; empty if there is none,
-   *     or if the master is of version 0.3.0
+   * @param warning why data that the source encrypts is not encrypted here; empty if there is none
    */
   public record Details(
       long id,

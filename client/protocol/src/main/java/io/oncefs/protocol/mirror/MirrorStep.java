@@ -53,19 +53,6 @@ public sealed interface MirrorStep
         || this instanceof Promote);
   }
 
-  /** Returns whether masters below feature level 9 would refuse it, or apply it differently. */
-  default boolean needsLevel9() {
-    return (this instanceof Attach attach && attach.cluster() != null)
-        || (this instanceof Heartbeat heartbeat && !heartbeat.problem().isEmpty())
-        || (this instanceof Activate activate && activate.copyOf() != null)
-        || this instanceof Inherit
-        || this instanceof Reuse
-        || this instanceof Postpone
-        || this instanceof Release
-        || this instanceof ForgetNames
-        || this instanceof SetRules;
-  }
-
   /**
    * On the source cluster, enables the directory's feed and makes it record what a mirror needs.
    */
@@ -80,7 +67,7 @@ public sealed interface MirrorStep
    * @param source the mirrored directory's path on the source cluster
    * @param start where a new mirror begins in the source's feed
    * @param failback whether the session may lower the sequences that names had before the mirror
-   * @param cluster null if the target is below feature level 9, or the process is of version 0.2.0
+   * @param cluster null only in entries that were logged by version 0.2.0, or below feature level 9
    */
   record Attach(
       long holder,
@@ -177,7 +164,7 @@ public sealed interface MirrorStep
    * Moves a copy to its path, and sets its properties.
    *
    * @param incomplete whether it may lack parts of transactions. Unless it was readable before, it
-   *     then stays unreadable until a {@link Progress} ends the listing, from feature level 9 on.
+   *     then stays unreadable until a {@link Progress} ends the listing.
    */
   record PlaceFile(FileId source, String path, EntryState state, boolean incomplete)
       implements MirrorStep {}
@@ -219,8 +206,7 @@ public sealed interface MirrorStep
 
   /**
    * In a failback, discards what only this cluster knows about transactions in the tree that was
-   * the source before: its undecided transactions, and the last commits of these names. Needs
-   * feature level 9.
+   * the source before: its undecided transactions, and the last commits of these names.
    *
    * @param feed identifies that tree by its feed, which the earlier mirror has read
    * @param names those that the present source does not have
@@ -252,8 +238,7 @@ public sealed interface MirrorStep
 
   /**
    * Gives a directory the lock of its source, unless the copy lacks that directory. The change's
-   * session must be the current one or, from a switchover, the mirror's id. It needs feature level
-   * 10.
+   * session must be the current one or, from a switchover, the mirror's id.
    *
    * @param path relative to the mirror's directory
    */

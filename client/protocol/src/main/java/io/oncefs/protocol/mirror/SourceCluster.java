@@ -1,7 +1,6 @@
 package io.oncefs.protocol.mirror;
 
 import io.oncefs.common.ClusterId;
-import io.oncefs.protocol.cluster.FeatureLevel;
 
 /**
  * The cluster that a mirror copies from, as its process has last seen it.
@@ -9,9 +8,4 @@ import io.oncefs.protocol.cluster.FeatureLevel;
  * @param masters the addresses that the process uses, separated by commas
  * @param level the number of its feature level
  */
-public record SourceCluster(ClusterId id, String masters, int level) {
-  /** Returns whether its files record the revisions that a switch between sites relies on. */
-  public boolean recordsRevisions() {
-    return level >= FeatureLevel.V9.number();
-  }
-}
+public record SourceCluster(ClusterId id, String masters, int level) {}

@@ -16,11 +16,6 @@ public sealed interface SwitchStep extends MirrorStep {
     return false;
   }
 
-  @Override
-  default boolean needsLevel9() {
-    return true;
-  }
-
   /**
    * The mirror on the other site, whose directory becomes the new source.
    *
@@ -42,7 +37,7 @@ public sealed interface SwitchStep extends MirrorStep {
    * Makes the tree read-only, and seals its tails.
    *
    * @param copiesLocks whether the sender gives the other site the tree's locks before the
-   *     handover. Version 0.3.0 does not.
+   *     handover. It is false in the entries of version 0.3.0.
    */
   record Freeze(Peer peer, boolean copiesLocks) implements SwitchStep {}
 

@@ -192,11 +192,7 @@ final class FileChangeCodec {
               ChangeCase.SET_POLICY,
               FileChangeCodec::writePolicy,
               (request, path, from) ->
-                  new FileChange.SetPolicy(
-                      request,
-                      path,
-                      read(from.getSetPolicy()),
-                      from.getSetPolicy().getMayRemoveKey())),
+                  new FileChange.SetPolicy(request, path, read(from.getSetPolicy()))),
           new Codec<>(
               FileChange.SetFeed.class,
               ChangeCase.SET_FEED,
@@ -269,10 +265,7 @@ final class FileChangeCodec {
   static FileChange read(RequestId request, FileChangeRequest from) {
     if (from.hasSetEncodingPolicy()) {
       return new FileChange.SetPolicy(
-          request,
-          FieldChecks.path(from.getPath()),
-          read(from.getSetEncodingPolicy()),
-          from.getSetEncodingPolicy().getMayRemoveKey());
+          request, FieldChecks.path(from.getPath()), read(from.getSetEncodingPolicy()));
     }
     Codec<?> codec = BY_CASE.get(from.getChangeCase());
     if (codec == null) {
@@ -380,14 +373,14 @@ final class FileChangeCodec {
   private static void writePolicy(FileChange.SetPolicy change, FileChangeRequest.Builder to) {
     Policy policy = change.policy();
     if (policy == null || policy.isPlain()) {
-      to.setSetPolicy(write(policy, change.mayRemoveKey()));
+      to.setSetPolicy(write(policy));
     } else {
-      to.setSetEncodingPolicy(write(policy, change.mayRemoveKey()));
+      to.setSetEncodingPolicy(write(policy));
     }
   }
 
-  private static SetPolicyProto write(@Nullable Policy policy, boolean mayRemoveKey) {
-    SetPolicyProto.Builder to = SetPolicyProto.newBuilder().setMayRemoveKey(mayRemoveKey);
+  private static SetPolicyProto write(@Nullable Policy policy) {
+    SetPolicyProto.Builder to = SetPolicyProto.newBuilder().setMayRemoveKey(true);
     return (policy == null ? to : to.setPolicy(PropertiesCodec.write(policy))).build();
   }
 

@@ -49,13 +49,13 @@ public final class KeyCodec {
         .setKey(write(probe.key()))
         .setCheck(probe.check())
         .setEncrypts(probe.encrypts())
-        .setDetailed(probe.detailed())
+        .setDetailed(true)
         .build();
   }
 
   public static ChunkRequest.ProbeKey read(ProbeKeyRequest from) {
     return new ChunkRequest.ProbeKey(
-        read(from.getKey()), wrapped(from.getCheck()), from.getEncrypts(), from.getDetailed());
+        read(from.getKey()), wrapped(from.getCheck()), from.getEncrypts());
   }
 
   static ChangeKeyProto write(ChangeKey change) {

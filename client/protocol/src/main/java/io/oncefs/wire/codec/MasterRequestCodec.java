@@ -32,12 +32,10 @@ import io.oncefs.protocol.MasterRequest.Stat;
 import io.oncefs.protocol.MasterRequest.StatFile;
 import io.oncefs.protocol.MasterRequest.SwitchBalancing;
 import io.oncefs.protocol.MasterRequest.Witnessed;
-import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.security.FileHandle;
 import io.oncefs.wire.proto.AssignDutyRequest;
 import io.oncefs.wire.proto.DescribeChunkRequest;
-import io.oncefs.wire.proto.DrainServerRequest;
 import io.oncefs.wire.proto.HeartbeatRequest;
 import io.oncefs.wire.proto.IdentifyRequest;
 import io.oncefs.wire.proto.ListChunksRequest;
@@ -241,7 +239,6 @@ public final class MasterRequestCodec {
       case HEARTBEAT -> read(call.getHeartbeat());
       case FETCH_ORDERS -> ReplicaCommandCodec.read(call.getFetchOrders());
       case SETTLE_ORDERS -> ReplicaCommandCodec.read(call.getSettleOrders());
-      case DRAIN_SERVER -> read(call.getDrainServer());
       case ASSIGN_DUTY -> read(call.getAssignDuty());
       case SWITCH_BALANCING -> new SwitchBalancing(call.getSwitchBalancing().getOn());
       case LOCATE_IMAGE -> new MasterRequest.LocateImage(new ChunkId(call.getLocateImage()));
@@ -348,7 +345,7 @@ public final class MasterRequestCodec {
             .setOffset(list.offset())
             .setMax(list.max())
             .setDeletedToo(list.deletedToo())
-            .setExtents(list.extents())
+            .setExtents(true)
             .setAwaitSalvage(list.awaitSalvage())
             .setRack(list.rack());
     Long since = list.sinceMillis();
@@ -361,7 +358,6 @@ public final class MasterRequestCodec {
         FieldChecks.notNegative("list_chunks.offset", list.getOffset()),
         FieldChecks.within(1, Limits.PAGE_MAX, "list_chunks.max", list.getMax()),
         list.getDeletedToo(),
-        list.getExtents(),
         list.hasSinceMillis() ? list.getSinceMillis() : null,
         list.getAwaitSalvage(),
         FieldChecks.rack(list.getRack()));
@@ -453,13 +449,6 @@ public final class MasterRequestCodec {
             ? ValueCodec.readId("register_server.start_id", true, register.getStartId())
             : null,
         register.getSupportedLevel());
-  }
-
-  private static AssignDuty read(DrainServerRequest drain) {
-    return new AssignDuty(
-        new StoreId(ValueCodec.readId("drain_server.store", drain.hasStore(), drain.getStore())),
-        drain.getDraining() ? AdminState.LEAVING : AdminState.IN_SERVICE,
-        0);
   }
 
   private static AssignDuty read(AssignDutyRequest assign) {

@@ -65,7 +65,7 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
     CONNECTING,
     /** The server has sent its hello, and answers reads. */
     GREETED,
-    /** The server has answered that it takes every call. */
+    /** The server has answered the probe. */
     PROBED,
     /** It accepts the calls of its lane, but keeps them behind those that were sent over gRPC. */
     HOLDING,
@@ -286,9 +286,6 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
         state = forReads ? State.OPEN : State.PROBED;
       }
       answered = calls.takeAnswered(answer.getId());
-    }
-    if (answer.getId() == PROBE.getId() && !answer.hasDone() && !forReads) {
-      end("the server answers only reads");
     }
     if (answered != null) {
       ListenerRunner.run(network.host().faults(), () -> deliver(answered, answer, content));

@@ -13,6 +13,7 @@ import io.oncefs.wire.ListenerRunner;
 import io.oncefs.wire.MessageBatcher;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.Unreachable;
+import io.oncefs.wire.VersionHeader;
 import io.oncefs.wire.codec.MalformedMessage;
 import io.oncefs.wire.server.CallerAuthentication;
 import io.oncefs.wire.server.ClientAdmission;
@@ -94,6 +95,7 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     CallStream<M, A, R> stream =
         new CallStream<>(codec, network, endpoint, address, endpoint.channel());
     Metadata headers = MessageBatcher.headers();
+    VersionHeader.addTo(headers);
     if (network.isServer()) {
       ClientAdmission.markAsServer(headers);
     }

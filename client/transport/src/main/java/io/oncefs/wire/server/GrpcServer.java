@@ -2,6 +2,7 @@ package io.oncefs.wire.server;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.DecompressorRegistry;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCallHandler;
@@ -19,12 +20,13 @@ import io.oncefs.wire.Endpoint;
 import io.oncefs.wire.GrpcMethods;
 import io.oncefs.wire.MessageBatcher;
 import io.oncefs.wire.Network;
+import io.oncefs.wire.VersionHeader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +89,7 @@ public final class GrpcServer implements AutoCloseable {
         limits,
         GrpcMethods.CHUNK_SERVER,
         new PeerConnection.Port("grpc", network, network.authenticator(), true),
-        caller -> new ChunkServerCodec(service, caller),
+        (caller, headers) -> new ChunkServerCodec(service, caller),
         Limits.MESSAGE_BYTES_MAX);
   }
 
@@ -119,7 +121,8 @@ public final class GrpcServer implements AutoCloseable {
         limits,
         GrpcMethods.MASTER_SERVER,
         new PeerConnection.Port("grpc", network, network.authenticator(), false),
-        caller -> new MasterServerCodec(service, caller, cluster),
+        (caller, headers) ->
+            new MasterServerCodec(service, caller, VersionHeader.levelIn(headers), cluster),
         Limits.MASTER_REQUEST_BYTES_MAX);
   }
 
@@ -129,7 +132,7 @@ public final class GrpcServer implements AutoCloseable {
       GrpcLimits limits,
       MethodDescriptor<byte[], A> method,
       PeerConnection.Port port,
-      Function<CallContext, ServerCodec<C, A, R>> codecFor,
+      BiFunction<CallContext, Metadata, ServerCodec<C, A, R>> codecFor,
       int requestBytesMax)
       throws CannotListen {
     HandlerRunner handlers = new HandlerRunner(network.host().faults());
@@ -141,7 +144,7 @@ public final class GrpcServer implements AutoCloseable {
           ServiceStream<C, A, R> stream =
               new ServiceStream<>(
                   call,
-                  codecFor.apply(CallerAuthentication.CALLER.get()),
+                  codecFor.apply(CallerAuthentication.CALLER.get(), headers),
                   handlers,
                   memory,
                   streams::remove,

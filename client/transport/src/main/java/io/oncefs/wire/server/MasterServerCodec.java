@@ -12,14 +12,20 @@ import io.oncefs.wire.codec.DecodedSizeEstimator;
 import io.oncefs.wire.codec.MalformedMessage;
 import io.oncefs.wire.codec.MasterErrorReplies;
 import io.oncefs.wire.codec.MasterRequestCodec;
+import io.oncefs.wire.codec.OutdatedClients;
 import io.oncefs.wire.proto.MasterAnswer;
 import io.oncefs.wire.proto.MasterCall;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes calls to a master and encodes its replies. */
-record MasterServerCodec(MasterService service, CallContext caller, @Nullable ClusterId cluster)
+/**
+ * Decodes calls to a master and encodes its replies.
+ *
+ * @param callerLevel the newest feature level that the caller supports
+ */
+record MasterServerCodec(
+    MasterService service, CallContext caller, int callerLevel, @Nullable ClusterId cluster)
     implements ServerCodec<MasterCall, MasterAnswer, MasterReply> {
   private static final DecodedSizeEstimator SIZE_ESTIMATOR =
       DecodedSizeEstimator.of(MasterCall.getDescriptor());
@@ -48,6 +54,10 @@ record MasterServerCodec(MasterService service, CallContext caller, @Nullable Cl
   @Override
   public Runnable handlerFor(MasterCall call, Consumer<MasterReply> answer)
       throws MalformedMessage {
+    MasterReply outdated = OutdatedClients.refusal(callerLevel, call);
+    if (outdated != null) {
+      return () -> answer.accept(outdated);
+    }
     MasterRequest request = MasterRequestCodec.read(call);
     CallContext sender = MasterRequestCodec.callerOf(call, caller);
     return () -> service.handle(sender, request, answer);

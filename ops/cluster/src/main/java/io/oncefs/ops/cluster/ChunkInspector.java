@@ -5,6 +5,7 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.client.session.common.SessionSettings;
+import io.oncefs.client.session.master.FloorCheck;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
@@ -93,7 +94,13 @@ public final class ChunkInspector implements AutoCloseable {
           }
         };
     ClusterSession session =
-        new ClusterSession(host, chunkCalls, masterCalls, masters, SessionSettings.DEFAULT, events);
+        new ClusterSession(
+            host,
+            chunkCalls,
+            new FloorCheck(masterCalls),
+            masters,
+            SessionSettings.DEFAULT,
+            events);
     return new ChunkInspector(
         session,
         chunkCalls,

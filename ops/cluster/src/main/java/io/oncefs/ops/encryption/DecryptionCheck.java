@@ -10,8 +10,6 @@ import io.oncefs.client.SavedProperties;
 import io.oncefs.client.SnapshotInfo;
 import io.oncefs.client.StoragePolicy;
 import io.oncefs.client.StoragePolicyInfo;
-import io.oncefs.client.UpgradeRequired;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,16 +38,6 @@ public final class DecryptionCheck {
       }
     }
     return null;
-  }
-
-  /**
-   * Whether a clone that is then moved to the target would have no key. That happens only at level
-   * 9.
-   */
-  public boolean cloneLosesKey(String source, String target) throws OnceFsException {
-    return fs.featureLevel() == FeatureLevel.V9.number()
-        && (policyAt(parentOf(target)).key().isEmpty() || policyAt(target).key().isEmpty())
-        && isEncrypted(source);
   }
 
   private boolean isEncrypted(String file) throws OnceFsException {
@@ -88,7 +76,7 @@ public final class DecryptionCheck {
       return fs.storagePolicy(path).map(StoragePolicyInfo::policy).orElse(StoragePolicy.REPLICATED);
     } catch (NotFound | NotADirectory | PermissionDenied unknown) {
       return path.equals("/") ? StoragePolicy.REPLICATED : policyAt(parentOf(path));
-    } catch (InvalidArgument | UpgradeRequired unsupported) {
+    } catch (InvalidArgument invalid) {
       return StoragePolicy.REPLICATED;
     }
   }

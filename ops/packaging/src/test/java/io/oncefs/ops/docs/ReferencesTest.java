@@ -206,7 +206,6 @@ class ReferencesTest {
               `_count`, but no `_sum`. A counter, histogram or summary may be absent until its first event.
             * "Leader only" gauges appear on the leader once `oncefs_master_counted` is 1.
             * A chunkserver with several disks adds the label `disk`. The `oncefs_store_` metrics come from the default chunk store.
-            * `/metrics?deprecated=false` leaves out the deprecated names, including the older `jvm_` ones.
             """);
     String component = "";
     for (var each : MetricDescriptions.FAMILIES.entrySet()) {

@@ -15,6 +15,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.master.model.ShortFeed;
 import io.oncefs.master.service.LockSummary;
+import io.oncefs.master.service.UpgradeStatus;
 import io.oncefs.master.service.servers.Gateways;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.AdminClient;
@@ -229,6 +230,11 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   @Override
   public List<ShortFeed> shortFeeds() {
     return server.shortFeeds();
+  }
+
+  @Override
+  public UpgradeStatus upgrade() {
+    return server.upgradeStatus();
   }
 
   @Override

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a server says about its build. All fields but the address are null if it does not answer.
- * Version 0.1.0 reports only its kind and version.
  *
  * @param http the address of its admin HTTP
  * @param masterFormat the newest master format, and so the newest feature level, that it supports

@@ -153,7 +153,7 @@ final class MirroredTree {
    * more remains.
    */
   boolean countBefore(MirrorStep step) {
-    if (!(step instanceof MirrorStep.PlaceDirectory place) || !state.inherits()) {
+    if (!(step instanceof MirrorStep.PlaceDirectory place) || !MirrorIndex.inherits(state)) {
       return false;
     }
     String from = absolute(root, place.from().isEmpty() ? place.path() : place.from());
@@ -282,7 +282,9 @@ final class MirroredTree {
   private boolean fits(String path) {
     return FilePath.problemWith(path) == null
         && !(path + "/").startsWith(staging + "/")
-        && !(state.inherits() && SiteLocalPaths.contains(path) && !SiteLocalPaths.contains(root));
+        && !(MirrorIndex.inherits(state)
+            && SiteLocalPaths.contains(path)
+            && !SiteLocalPaths.contains(root));
   }
 
   private void activate(MirrorStep.Activate step) throws StepRefused {
@@ -308,7 +310,7 @@ final class MirroredTree {
           .table(MirrorTables.COPIES)
           .put(created, new CopyRow(mirror, step.source(), 0, 0, former));
       tables.table(MirrorTables.BY_SOURCE).put(key(step.source()), created);
-    } else if (!state.inherits()) {
+    } else if (!MirrorIndex.inherits(state)) {
       origins.drop(rowOf(Objects.requireNonNull(present(step.source()))));
     }
     tables.table(MirrorTables.ACTIVE).put(key(step.source()), Present.HERE);
@@ -497,7 +499,7 @@ final class MirroredTree {
       run(new FileChange.SetRetention(request, path, wanted.retention()), wanted.retentionUser());
     }
     EntryState.Extras extras = wanted.extras();
-    if (extras != null && state.inherits()) {
+    if (extras != null && MirrorIndex.inherits(state)) {
       settings.apply(path, extras);
     }
     if (row.directory() || wanted.options().equals(actual.options())) {

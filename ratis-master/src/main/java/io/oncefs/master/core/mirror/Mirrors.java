@@ -193,7 +193,7 @@ public final class Mirrors {
   /** Does the work that needs no event, and returns the mirror's new row. */
   private MirrorRow maintain(MirrorChange change, MirrorRow row, Stamp now) {
     MirroredTree tree = new MirroredTree(context, change, row, now);
-    if (row.inherits()) {
+    if (MirrorIndex.inherits(row)) {
       tree.settings.retryPolicies();
     }
     return row.stage() == SwitchStage.REUSING
@@ -263,13 +263,13 @@ public final class Mirrors {
       MirrorChange change, MirrorRow before, @Nullable SourceCluster cluster, Stamp now)
       throws StepRefused {
     MirrorRow row = before.with(before.pairing().withCluster(cluster));
-    boolean begins = row.inherits() && !before.inherits();
+    boolean begins = MirrorIndex.inherits(row) && !MirrorIndex.inherits(before);
     store(
         change, begins ? row.with(new MirrorStep.Progress(row.progress().position(), true)) : row);
     MirroredTree tree = new MirroredTree(context, change, row, now);
     if (begins && row.pairing().sourceMirror() == 0) {
       tree.settings.keepOwn();
-    } else if (before.inherits() && !row.inherits()) {
+    } else if (MirrorIndex.inherits(before) && !MirrorIndex.inherits(row)) {
       tree.dropOrigins();
     }
   }
@@ -360,7 +360,7 @@ public final class Mirrors {
    */
   private Result promote(MirrorChange change, boolean force, Stamp now) throws StepRefused {
     MirrorRow row = existing(change);
-    boolean switchover = change.session() != 0 && row.inherits();
+    boolean switchover = change.session() != 0 && MirrorIndex.inherits(row);
     if (switchover && change.session() != row.id()) {
       throw Switches.changedMeanwhile(change);
     } else if (row.phase() == Phase.PROMOTED) {
@@ -404,7 +404,7 @@ public final class Mirrors {
     if (!row.stage().isSource()) {
       tree.exemptFromRetentionAbove();
     }
-    if (row.inherits()) {
+    if (MirrorIndex.inherits(row)) {
       new Origins(context, now).onPromotion();
     }
     row =

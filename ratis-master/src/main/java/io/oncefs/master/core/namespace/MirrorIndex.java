@@ -21,6 +21,7 @@ import io.oncefs.protocol.mirror.MirrorCopy;
 import io.oncefs.protocol.mirror.MirrorRefusals;
 import io.oncefs.protocol.mirror.MirrorStatus;
 import io.oncefs.protocol.mirror.SiteLocalPaths;
+import io.oncefs.protocol.mirror.SourceCluster;
 import io.oncefs.protocol.mirror.SwitchStage;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,16 +161,22 @@ public final class MirrorIndex {
   /**
    * Returns the refusal to open a tail in a frozen tree for the copy of an earlier mirror. Such a
    * copy stays marked as active if its mirror was promoted in a failover.
-   *
-   * <p>Below feature level 10, only the leader may check this, because every version must apply a
-   * logged entry in the same way.
    */
-  public @Nullable Refused refusalOfFormerCopy(FileRow file) {
+  private @Nullable Refused refusalOfFormerCopy(FileRow file) {
     Enclosing mirror = enclosing(file);
     CopyRow copy = mirror == null ? null : rows.rows(MirrorTables.COPIES).get(file.id());
     return mirror != null && copy != null && copy.mirror() != mirror.row().id()
         ? readOnly(mirror)
         : null;
+  }
+
+  /**
+   * Whether a mirror's copies get their sources' revisions, quotas, policies and snapshots. That is
+   * so unless a site was last seen below feature level 9.
+   */
+  public static boolean inherits(MirrorRow row) {
+    SourceCluster cluster = row.pairing().cluster();
+    return cluster != null && cluster.level() >= FeatureLevel.V9.number();
   }
 
   private Refused readOnly(Enclosing mirror) {
@@ -301,7 +308,7 @@ public final class MirrorIndex {
         MirrorStatus.UNKNOWN,
         new MirrorStatus.Details(
             row.id(),
-            row.pairing().cluster(),
+            inherits(row) ? row.pairing().cluster() : null,
             row.stage(),
             row.pairing().sourceMirror(),
             diverged == null ? "" : Objects.requireNonNullElse(tree.pathOf(diverged), ""),

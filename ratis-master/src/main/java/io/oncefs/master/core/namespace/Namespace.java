@@ -414,6 +414,7 @@ public final class Namespace {
               NamespaceTables.PERMISSIONS,
               NamespaceTables.DELETED_FROM,
               NamespaceTables.RETENTION_USERS,
+              NamespaceTables.RETENTIONS_PAUSED,
               NamespaceTables.RETENTION,
               NamespaceTables.POLICIES,
               NamespaceTables.POLICIES_SINCE_RESTORE,

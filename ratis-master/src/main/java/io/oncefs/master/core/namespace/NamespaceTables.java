@@ -180,6 +180,10 @@ public final class NamespaceTables {
   public static final TableSpec<FileId, User> RETENTION_USERS =
       new TableSpec<>("retention-users", Keys.FILE, SecurityRowCodecs.USER);
 
+  /** The directories with {@link PausedRetentions}. Since feature level 12. */
+  public static final TableSpec<FileId, Present> RETENTIONS_PAUSED =
+      new TableSpec<>("retentions-paused", Keys.FILE, Keys.PRESENT);
+
   private NamespaceTables() {}
 
   /** Identifies a deletion by its original path and its sequence number. */

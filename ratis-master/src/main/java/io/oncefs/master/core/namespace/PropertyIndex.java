@@ -55,7 +55,8 @@ public final class PropertyIndex {
    *
    * <p>A user's retention applies to what that user could trim. To another user's file it applies
    * only if it keeps no more than the nearest retention of an administrator. Below feature level 4,
-   * the nearest retention hides those above it even where it does not apply.
+   * the nearest retention hides those above it even where it does not apply. It still hides {@link
+   * PausedRetentions}.
    */
   public @Nullable AppliedRetention retention(FileRow row) {
     List<FileRow> holders = new ArrayList<>();
@@ -69,7 +70,8 @@ public final class PropertyIndex {
       return null;
     } else if (mirrors.isDiverged(row)) {
       return retentionOfDiverged(row);
-    } else if (!Counters.level(source).includes(FeatureLevel.V4)) {
+    } else if (!Counters.level(source).includes(FeatureLevel.V4)
+        || PausedRetentions.isAnyPaused(source, holders)) {
       return covers(holders.get(0), row) ? retentionOn(holders.get(0)) : null;
     }
     AppliedRetention imposed =
@@ -254,7 +256,7 @@ public final class PropertyIndex {
         quota == null ? null : new MirrorIndex(source).enclosing(tree.existing(directory));
     boolean copied =
         mirror != null
-            && (mirror.row().inherits() || mirror.row().pairing().sourceMirror() != 0)
+            && (MirrorIndex.inherits(mirror.row()) || mirror.row().pairing().sourceMirror() != 0)
             && source.rows(MirrorTables.OWN_QUOTAS).get(directory) == null;
     return copied ? null : quota;
   }

@@ -143,19 +143,6 @@ final class ChangeAccess {
     return check.refusal();
   }
 
-  /** Whether the user may make a change that {@linkplain SourceKeys#copies copies}. */
-  static boolean permitsCopy(Change change, User user, RowSource rows) {
-    AccessCheck check = new AccessCheck(rows, user);
-    if (change instanceof Clone clone) {
-      cloneFile(clone, check);
-    } else if (change instanceof Concat concat) {
-      concat(concat, check);
-    } else {
-      undelete((Undelete) change, check, rows);
-    }
-    return user.superuser() || check.refusal() == null;
-  }
-
   private static void cloneFile(Clone change, AccessCheck check) {
     check.access(change.source(), READ).create(change.path());
   }

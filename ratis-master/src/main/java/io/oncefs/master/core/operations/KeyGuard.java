@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  *       its own policy.
  * </ul>
  *
- * <p>Copies keep their keys from feature level 10 on. At level 9, the leader refuses a copy that
- * would lose its key. If a concurrent change has outdated that check, the loss is reported.
+ * <p>Copies keep their keys from feature level 10 on. Below it, the loss is reported.
  */
 final class KeyGuard {
   private final OperationContext context;

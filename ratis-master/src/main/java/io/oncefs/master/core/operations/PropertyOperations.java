@@ -198,6 +198,9 @@ final class PropertyOperations {
         boolean limited = retention != null && user != null && !user.superuser();
         context.namespace().set(NamespaceTables.RETENTION_USERS, found.id(), limited ? user : null);
       }
+      if (context.counters().supports(FeatureLevel.V12)) {
+        context.namespace().set(NamespaceTables.RETENTIONS_PAUSED, found.id(), null);
+      }
       return OperationContext.status(change.path(), found);
     }
   }

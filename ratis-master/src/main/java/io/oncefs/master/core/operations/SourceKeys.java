@@ -6,7 +6,6 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.FileExtent;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
-import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.namespace.Trash;
 import io.oncefs.master.core.rows.RowSource;
@@ -87,50 +86,6 @@ public final class SourceKeys {
         .findFirst()
         .or(() -> found.stream().findFirst())
         .orElse(null);
-  }
-
-  /**
-   * Returns the key that a copy could keep only with a policy of its own. The result is empty if
-   * there is none, or if the change will fail for its paths or its permissions. Call it before the
-   * change is applied.
-   */
-  public String keyMissingAtTarget(MasterRequest.Change change, @Nullable User user) {
-    FileRow place = placeOf(change, user);
-    if (place == null
-        || properties.encryptingPolicy(place) != null
-        || !mayPassOn(change, user)
-        || (user != null && !ChangeAccess.permitsCopy(change, user, rows))) {
-      return "";
-    }
-    Policy source = of(change, user);
-    return source == null ? "" : source.key();
-  }
-
-  /** Returns the entry whose policy would apply to a copy, or null if a path is unsuitable. */
-  private @Nullable FileRow placeOf(MasterRequest.Change change, @Nullable User user) {
-    if (change instanceof FileChange.Clone clone) {
-      return fileAt(clone.source()) == null ? null : parentIfFree(clone.path());
-    } else if (change instanceof FileChange.Concat concat) {
-      return concat.sources().stream().anyMatch(each -> fileAt(each) == null)
-          ? null
-          : fileAt(concat.path());
-    }
-    MasterRequest.Undelete undelete = (MasterRequest.Undelete) change;
-    Trash.Deletion deletion = TrashOperations.UndeleteEntry.find(undelete.path(), user, rows);
-    return deletion != null
-            && rows.rows(NamespaceTables.POLICIES).get(deletion.row().file()) != null
-        ? tree.existing(deletion.row().file())
-        : parentIfFree(undelete.to());
-  }
-
-  private @Nullable FileRow fileAt(String path) {
-    FileRow found = tree.walk(new FilePath(path)).found();
-    return found == null || found.directory() ? null : found;
-  }
-
-  private @Nullable FileRow parentIfFree(String path) {
-    PathWalk walk = tree.walk(new FilePath(path));
-    return OperationContext.unlessFree(walk) == null ? walk.deepest() : null;
   }
 
   /** The chunks of a snapshot, or under a restored policy, can have a key that no policy names. */

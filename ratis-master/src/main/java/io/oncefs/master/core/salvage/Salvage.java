@@ -78,14 +78,12 @@ public final class Salvage {
    * Keeps the restored files from growing, and forgets which ones an earlier salvage has completed.
    */
   public void afterRestore() {
-    if (counters.supports(FeatureLevel.V9)) {
-      counters.raise(Counter.SALVAGING, 1);
-      markFreed();
-      Table<FileId, SalvageRow> salvaged = namespace.tables().table(NamespaceTables.SALVAGED);
-      for (FileId each : Scans.keys(salvaged.scan(null, null), Integer.MAX_VALUE)) {
-        if (Objects.requireNonNull(salvaged.get(each)).kind() == Kind.COMPLETED) {
-          salvaged.delete(each);
-        }
+    counters.raise(Counter.SALVAGING, 1);
+    markFreed();
+    Table<FileId, SalvageRow> salvaged = namespace.tables().table(NamespaceTables.SALVAGED);
+    for (FileId each : Scans.keys(salvaged.scan(null, null), Integer.MAX_VALUE)) {
+      if (Objects.requireNonNull(salvaged.get(each)).kind() == Kind.COMPLETED) {
+        salvaged.delete(each);
       }
     }
   }

@@ -15,7 +15,6 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.TailCapacities;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
@@ -226,10 +225,7 @@ public final class ChunkAllocator {
     if (held.containsKey(file.id())) {
       return new Result.Refused(Code.UNAVAILABLE, "another operation is changing " + file.id());
     }
-    Result.Refused frozen = views.read(rows -> new MirrorIndex(rows).refusalOfFormerCopy(file));
-    if (frozen != null) {
-      return frozen;
-    }
+
     long wait = backoff.waitNanos(file.id(), clock.nanos());
     if (wait > 0) {
       return new Result.Refused(

@@ -5,7 +5,6 @@ import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.command.Command;
@@ -13,7 +12,6 @@ import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.Condition;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.RequestId;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +50,7 @@ final class AbandonedUploadScan {
 
   /** Reads at most {@code max} names, and returns the deletions that are due. */
   List<Command> next(RowSource rows, long wallMillis, int max) {
-    if (wallMillis < dueMillis || !Counters.level(rows).includes(FeatureLevel.V9)) {
+    if (wallMillis < dueMillis) {
       return List.of();
     }
     List<ChildKey> names = Scans.keys(rows.rows(NamespaceTables.CHILDREN).scan(next, null), max);

@@ -10,7 +10,6 @@ import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.LockIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.command.Command;
@@ -18,7 +17,6 @@ import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.RetentionRow;
 import io.oncefs.master.tables.Rows;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.TreeLock;
 import java.util.ArrayDeque;
@@ -219,8 +217,7 @@ final class RetentionScan {
   private static void visitEmpty(RowSource rows, FileRow file, Work work) {
     // Below feature level 11, a finished file was not listed for the release of its last chunk.
     if (new ChunkIndex(rows).pinnedBytes(file) > 0
-        && rows.rows(ChunkTables.TO_RELEASE).get(file.id()) == null
-        && Counters.level(rows).includes(FeatureLevel.V11)) {
+        && rows.rows(ChunkTables.TO_RELEASE).get(file.id()) == null) {
       work.commands().add(new Command.ReleaseExtents(file.id(), EXTENTS_MAX));
     }
   }

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * ordered deleted. Replicas that are missing or differ from the tables become suspects.
  *
  * <p>Both sides first compare {@link RangeDigests}, and only the ranges that differ are listed.
- * Everything is listed if the chunkserver or the feature level is too old for that.
+ * Everything is listed while the masters' digests are incomplete.
  *
  * <p>Confirmations report the changes between two comparisons, so a change never requires a full
  * list.

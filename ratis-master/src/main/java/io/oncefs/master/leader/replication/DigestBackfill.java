@@ -4,10 +4,7 @@ import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ReplicaDigests;
-import io.oncefs.master.core.rows.Counters;
-import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.command.Command;
-import io.oncefs.protocol.cluster.FeatureLevel;
 
 /** Completes the digests of a cluster that had many chunks when it reached feature level 9. */
 final class DigestBackfill {
@@ -22,7 +19,7 @@ final class DigestBackfill {
 
   /** Proposes one step after the other while any is left. */
   void tick() {
-    if (!inFlight && proposer.isLeader() && views.read(DigestBackfill::isDue)) {
+    if (!inFlight && proposer.isLeader() && !views.read(ReplicaDigests::areComplete)) {
       inFlight = true;
       proposer.propose(
           new Command.ExtendDigests(ReplicaDigests.STEP_ROWS),
@@ -33,9 +30,5 @@ final class DigestBackfill {
             }
           });
     }
-  }
-
-  private static boolean isDue(RowSource rows) {
-    return !ReplicaDigests.areComplete(rows) && Counters.level(rows).includes(FeatureLevel.V9);
   }
 }

@@ -5,7 +5,6 @@ import static io.oncefs.common.Checks.invariant;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.master.core.chunks.ChunkIndex;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.command.Candidate;
@@ -26,7 +25,6 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.UploadImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
 import io.oncefs.protocol.ImageLocation;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.ImageEncoding;
@@ -106,9 +104,7 @@ final class ChunkMove {
           goals.encodingFor(wanted),
           image,
           stored != null && goals.isMet(wanted, stored),
-          stored != null
-              && !stored.encoding().known()
-              && Counters.level(rows).includes(FeatureLevel.V9),
+          stored != null && !stored.encoding().known(),
           damaged,
           stored != null && !damaged && !tiers.isRestored(stored),
           tiers.upload(chunk));
@@ -158,7 +154,7 @@ final class ChunkMove {
     } else if (holders.isEmpty()) {
       recall();
     } else if (goal != null) {
-      unlessKeyIsUnrecorded(() -> beginUpload(goal, holders.get(0)));
+      beginUpload(goal, holders.get(0));
     } else if (image != null && holders.size() >= replicasNeeded()) {
       verifyReplicas(image, 0);
     } else {
@@ -181,28 +177,6 @@ final class ChunkMove {
           } else {
             verify(image, done);
           }
-        });
-  }
-
-  /**
-   * Below feature level 9, the key of an adopted image cannot be recorded. Its chunk then waits for
-   * that level, because it would be uploaded without the key.
-   */
-  private void unlessKeyIsUnrecorded(Runnable upload) {
-    ImageLocation image = state.image();
-    if (image == null || image.encoding().known() || state.damaged()) {
-      upload.run();
-      return;
-    }
-    context.call(
-        live.get(0),
-        new ChunkRequest.DescribeImage(image),
-        reply -> {
-          boolean mayHaveKey =
-              reply instanceof ChunkReply.Encoding found
-                  ? found.encoding().key() != null
-                  : TierContext.isRefused(reply, Code.UNAVAILABLE);
-          (mayHaveKey ? done : upload).run();
         });
   }
 
@@ -251,7 +225,7 @@ final class ChunkMove {
         List.of(ImageStep.of(Kind.BEGIN, tier.name(), new ImageId(row.id(), 0))),
         applied -> {
           ImageRow upload = context.read(rows -> new TierIndex(rows).upload(row.id()));
-          if (!applied || upload == null || !upload.tier().equals(tier.name())) {
+          if (!applied || upload == null || !upload.tier().equals(tier.name()) ) {
             done.run();
           } else if (code == null) {
             upload(
@@ -263,6 +237,7 @@ final class ChunkMove {
           }
         });
   }
+
 
   private void upload(UploadImage task, ServerRow source) {
     context.run(

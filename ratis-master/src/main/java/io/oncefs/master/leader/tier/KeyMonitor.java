@@ -103,8 +103,7 @@ final class KeyMonitor {
       boolean newest = i + 1 == all.size() || !all.get(i + 1).key().name().equals(row.key().name());
       if (row.state() != State.DESTROYED && (newest || row.images() > 0)) {
         needed.add(
-            new ChunkRequest.ProbeKey(
-                row.key(), row.check(), newest || row.check().isEmpty(), true));
+            new ChunkRequest.ProbeKey(row.key(), row.check(), newest || row.check().isEmpty()));
       }
     }
     return needed;
@@ -180,7 +179,7 @@ final class KeyMonitor {
     for (ServerRow server : live) {
       context.call(
           server,
-          new ChunkRequest.ProbeKey(key, check, true, false),
+          new ChunkRequest.ProbeKey(key, check, true),
           CALL_NANOS,
           reply -> {
             if (!awaited.remove(server)) {

@@ -3,7 +3,6 @@ package io.oncefs.master.leader.tier;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.master.core.chunks.ChunkIndex;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.tiers.TierIndex;
@@ -19,7 +18,6 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Fragment;
 import io.oncefs.protocol.FragmentLocation;
 import io.oncefs.protocol.ImageLocation;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
@@ -175,10 +173,7 @@ final class RestoredStripes {
     boolean wanted =
         chunk.isOpen()
             ? !recalled.containsKey(chunk.id())
-            : context.read(rows ->
-                Counters.level(rows)
-                        .includes(stripe.sample.framed() ? FeatureLevel.V9 : FeatureLevel.V6)
-                    && !new TierIndex(rows).hasIntactImage(chunk.id()));
+            : context.read(rows -> !new TierIndex(rows).hasIntactImage(chunk.id()));
     stripe.spare &= !wanted;
     if (!wanted && !stripe.spare && stripe.hasEnough()) {
       verifyOther(stripe, chunk);

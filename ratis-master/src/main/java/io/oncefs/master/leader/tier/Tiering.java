@@ -191,11 +191,6 @@ public final class Tiering {
     return undefinedTiers.awaitedLocations();
   }
 
-  /** Whether stripes from before a metadata restore wait to be adopted. */
-  public boolean hasRestoredStripes() {
-    return !restoredStripes.isEmpty();
-  }
-
   /** Adds what the tiers have to the search for the replicas of a restored open chunk. */
   public SearchResult search(ChunkId chunk, SearchResult onServers) {
     boolean awaited = restoredStripes.mayHold(chunk);

@@ -34,13 +34,6 @@ public sealed interface Command {
       this(change, null);
     }
 
-    /** The feature level that a cluster needs to log this command. */
-    public FeatureLevel level() {
-      return user == null || change.level().includes(FeatureLevel.V3)
-          ? change.level()
-          : FeatureLevel.V3;
-    }
-
     @Override
     public <R> R choose(Cases<R> cases) {
       return cases.change(this);

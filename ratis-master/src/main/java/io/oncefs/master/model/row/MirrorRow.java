@@ -137,10 +137,4 @@ public record MirrorRow(
   public SwitchStage stage() {
     return pairing.stage();
   }
-
-  /** Returns whether its copies get their sources' revisions, quotas, policies and snapshots. */
-  public boolean inherits() {
-    SourceCluster cluster = pairing.cluster();
-    return cluster != null && cluster.recordsRevisions();
-  }
 }

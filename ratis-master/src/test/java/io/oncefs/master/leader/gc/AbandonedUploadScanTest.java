@@ -26,8 +26,8 @@ class AbandonedUploadScanTest {
 
   private final Fixture state = new Fixture();
 
-  private List<String> remainingAfterAScan(FeatureLevel level) {
-    state.apply(new Command.RaiseFeatureLevel(level));
+  private List<String> remainingAfterAScan() {
+    state.apply(new Command.RaiseFeatureLevel(FeatureLevel.FLOOR));
     Stream.concat(
             Stream.of(OLD, OLD_DIRECTORY + "/.put-1123456789abcdef", KEPT.get(5)),
             KEPT.stream().limit(3))
@@ -60,11 +60,6 @@ class AbandonedUploadScanTest {
 
   @Test
   void onlyTemporaryEntriesThatAreAWeekOldAreDeleted() {
-    assertEquals(KEPT, remainingAfterAScan(FeatureLevel.V9));
-  }
-
-  @Test
-  void nothingIsDeletedBeforeTheLevelIsRaised() {
-    assertEquals(KEPT.size() + 2, remainingAfterAScan(FeatureLevel.V8).size());
+    assertEquals(KEPT, remainingAfterAScan());
   }
 }

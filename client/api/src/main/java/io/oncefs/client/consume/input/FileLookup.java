@@ -122,11 +122,9 @@ public final class FileLookup {
         && probe.position().isWithin(length, measured.measurement().revisions())) {
       return completedFuture(List.of());
     }
-    // Masters of version 0.3.0 ignore the id, and answer for whatever is at the path.
     MasterRequest get =
         new MasterRequest.GetProperties(status == null ? probe.path() : status.path(), id);
     return Steps.unless(InputPath.ABSENT, context.session().ask(get, MasterReply.Properties.class))
-        .thenApply(reply -> reply.filter(each -> each.status().file().equals(id)))
         .thenCompose(
             reply -> reply.map(this::onProperties).orElseGet(() -> completedFuture(List.of())));
   }

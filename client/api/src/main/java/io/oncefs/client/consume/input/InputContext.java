@@ -1,17 +1,13 @@
 package io.oncefs.client.consume.input;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.oncefs.client.consume.ReadSettings;
 import io.oncefs.client.consume.Skip;
-import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.Steps;
 import io.oncefs.common.Id128;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.security.Permission;
@@ -38,12 +34,12 @@ public record InputContext(
     Consumer<Skip> onSkip,
     long bytesMax) {
 
-  /** Identifies the cluster. Fails below feature level 9, which would hide truncations. */
+  /** Identifies the cluster. */
   public static CompletableFuture<InputContext> open(
       ClusterSession session, Clock clock, ReadSettings settings, Consumer<Skip> onSkip) {
     return session
         .ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class)
-        .thenCompose(InputContext::userOf)
+        .thenApply(caller -> caller.method().equals("none") ? "" : caller.principal())
         .thenCompose(user ->
             session
                 .ask(new MasterRequest.Identify(), MasterReply.Identity.class)
@@ -56,15 +52,6 @@ public record InputContext(
                         settings,
                         onSkip,
                         Long.MAX_VALUE)));
-  }
-
-  private static CompletableFuture<String> userOf(MasterReply.Caller caller) {
-    return caller.featureLevel() < FeatureLevel.V9.number()
-        ? Steps.fail(
-            Failure.Kind.UPGRADE_REQUIRED,
-            "consumers need feature level 9; upgrade all servers, and run `oncefs feature-level"
-                + " raise`")
-        : completedFuture(caller.method().equals("none") ? "" : caller.principal());
   }
 
   private static long hash(Id128 id) {

@@ -120,15 +120,10 @@ public final class RecordSeek {
   }
 
   private CompletableFuture<RecordEnds> uploadEnds(FileId file) {
-    // Masters of version 0.3.0 ignore the id, and answer for whatever is at the path.
     return Steps.unless(
             InputPath.ABSENT,
             session.ask(new MasterRequest.GetProperties(path, file), MasterReply.Properties.class))
-        .thenApply(reply ->
-            reply
-                .filter(each -> each.status().file().equals(file))
-                .map(each -> each.properties().attributes())
-                .orElse(List.of()))
+        .thenApply(reply -> reply.map(each -> each.properties().attributes()).orElse(List.of()))
         .thenApply(
             attributes -> RecordEnds.parse(FileLookup.valueOf(RecordEnds.ATTRIBUTE, attributes)));
   }

@@ -86,7 +86,7 @@ public final class FileLengthLookup {
           long length = tail.start() + committed.length();
           chunks.addChunks(List.of(answered.chunk()), layout.truncations().count(), length);
           return CompletableFuture.completedFuture(
-              new Measured(length, layout, appendedMillis(context, committed)));
+              new Measured(length, layout, committed.appendedMillis()));
         });
   }
 
@@ -111,12 +111,5 @@ public final class FileLengthLookup {
           chunks.addChunks(List.of(sealed), truncations, sealed.end());
           return CompletableFuture.completedFuture(new Measured(sealed.end(), layout, 0));
         });
-  }
-
-  /** A chunkserver of version 0.1.0 says only how long ago the last append was. */
-  private static long appendedMillis(ClientContext context, CommittedTo committed) {
-    return committed.appendedMillis() != 0 || committed.idleMillis() < 0
-        ? committed.appendedMillis()
-        : context.host().clock().wallMillis() - committed.idleMillis();
   }
 }

@@ -10,6 +10,7 @@ import io.oncefs.protocol.ChunkRequest.CommittedLength;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.ListChunks;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ public final class TimeSeek {
   private void onListed(MasterReply.Chunks page) {
     FileLayout before = layout;
     layout = page.layoutOrPlain();
-    MasterReply.ChunkTimes times = page.times();
+    MasterReply.ChunkTimes times = Objects.requireNonNull(page.times());
     if (offset > 0
         && !(before.truncations().equals(layout.truncations())
             && before.revisions().equals(layout.revisions()))) {
@@ -81,18 +82,15 @@ public final class TimeSeek {
       askMasters();
       return;
     }
-    offset = times == null ? Math.max(offset, layout.firstOffset()) : times.offset();
+    offset = times.offset();
     ChunkInfo chunk = page.chunks().isEmpty() ? null : page.chunks().get(0);
-    if (times != null && !times.found()) {
+    if (!times.found()) {
       deadlineNanos = context.deadline();
       askMasters();
     } else if (chunk != null && chunk.isOpen()) {
       askPrimary(chunk);
     } else {
-      finish(
-          chunk != null
-              && offset < chunk.end()
-              && (times == null || times.appendedMillis().get(0) == 0));
+      finish(chunk != null && offset < chunk.end() && times.appendedMillis().get(0) == 0);
     }
   }
 

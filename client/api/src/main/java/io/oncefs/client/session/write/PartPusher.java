@@ -19,7 +19,6 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.PushedPart;
 import io.oncefs.protocol.TransactionBatch;
 import io.oncefs.protocol.TransactionStatus;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,9 +62,6 @@ public final class PartPusher {
   private final Function<FileId, FileTail> tails;
   private final Map<Target, Route> routes = RecentlyUsed.map(ROUTES_MAX);
 
-  /** Whether the cluster is known to take pushed parts. Used on the loop. */
-  private boolean supported;
-
   /** The bytes of the unanswered pushes, which may all share one link. Used on the loop. */
   private long bytesInFlight;
 
@@ -93,10 +89,7 @@ public final class PartPusher {
       return completedFuture(Optional.of(parts));
     }
     return context
-        .onLoop(() ->
-            isSupported()
-                .thenCompose(yes ->
-                    yes ? lookUp(parts, large) : completedFuture(Optional.<List<Part>>empty())))
+        .onLoop(() -> lookUp(parts, large))
         .exceptionallyCompose(thrown -> {
           parts.forEach(each -> routes.remove(Target.of(each)));
           return OperationFailed.failureOf(thrown).isTransient()
@@ -122,18 +115,6 @@ public final class PartPusher {
       }
     }
     return List.of();
-  }
-
-  private CompletableFuture<Boolean> isSupported() {
-    return supported
-        ? completedFuture(true)
-        : context
-            .masters()
-            .ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class, context.deadline())
-            .thenApply(caller -> {
-              supported = caller.featureLevel() >= FeatureLevel.V10.number();
-              return supported;
-            });
   }
 
   /** Nothing is pushed unless all targets exist, and their chunks are large enough. */

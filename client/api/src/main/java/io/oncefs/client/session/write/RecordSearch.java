@@ -26,9 +26,11 @@ import io.oncefs.protocol.RecordedResult;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -56,7 +58,9 @@ final class RecordSearch {
   private final WriterId writer;
   private final Supplier<WriterEpoch> epoch;
   private final RecordIndex index = new RecordIndex();
-  private final Placeholders placeholders = new Placeholders();
+
+  /** The sequences whose records are placeholders. */
+  private final Set<Long> placeholders = new HashSet<>();
 
   /** The visited chunks before the last one. Each costs a few hundred bytes. */
   private final Map<ChunkId, ChunkInfo> sealed = new HashMap<>();
@@ -455,7 +459,7 @@ final class RecordSearch {
         deadline -> ChunkRecordLookup.find(context, chunk, request, deadline),
         answered -> {
           cacheChunk(answered.chunk());
-          placeholders.add(found(answered));
+          placeholders.addAll(found(answered).placeholders());
           if (latest.equals(epoch.get())) {
             then.accept(answered);
           } else {
@@ -476,9 +480,7 @@ final class RecordSearch {
   private void complete(Search search, @Nullable RecordedResult result) {
     if (result == null && lastReadNanos <= search.sinceNanos()) {
       refresh(search);
-    } else if (result == null
-        ? placeholders.mayBe(following)
-        : placeholders.is(result.sequence())) {
+    } else if (placeholders.contains(result == null ? following : result.sequence())) {
       fail(search, Failures.recordGone(search.sequence()));
     } else if (result == null && gap != null) {
       fail(search, gap);

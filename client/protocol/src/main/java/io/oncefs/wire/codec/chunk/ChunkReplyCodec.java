@@ -251,10 +251,7 @@ public final class ChunkReplyCodec {
             .setSealed(found.sealed())
             .setNextLsn(found.nextLsn())
             .setInherited(found.inherited());
-    List<Long> placeholders = found.placeholders();
-    if (placeholders != null) {
-      message.getPlaceholdersBuilder().addAllSequences(placeholders);
-    }
+    message.getPlaceholdersBuilder().addAllSequences(found.placeholders());
     found.results().forEach(result -> message.addResults(WriterCodec.write(result)));
     return message.build();
   }
@@ -266,14 +263,12 @@ public final class ChunkReplyCodec {
         found.getComplete(),
         found.getSealed(),
         FieldChecks.notNegative("found_records.next_lsn", found.getNextLsn()),
-        found.hasPlaceholders()
-            ? FieldChecks.list(
-                0,
-                Limits.PAGE_MAX,
-                "found_records.placeholders",
-                found.getPlaceholders().getSequencesList(),
-                sequence -> sequence)
-            : null,
+        FieldChecks.list(
+            0,
+            Limits.PAGE_MAX,
+            "found_records.placeholders",
+            found.getPlaceholders().getSequencesList(),
+            sequence -> sequence),
         FieldChecks.notNegative("found_records.inherited", found.getInherited()));
   }
 

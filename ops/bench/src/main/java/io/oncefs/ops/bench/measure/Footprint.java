@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class Footprint {
   private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s+([0-9]+) kB$");
   private static final Pattern HEAP =
-      Pattern.compile("(?m)^jvm_memory_heap_used(?:\\{\\})? (\\S+)$");
+      Pattern.compile("(?m)^jvm_memory_used_bytes\\{area=\"heap\"\\} (\\S+)$");
   private static final double KIB_PER_MIB = 1 << 10;
   private static final double MIB = 1 << 20;
 

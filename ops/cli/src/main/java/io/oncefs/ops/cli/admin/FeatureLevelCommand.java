@@ -32,12 +32,6 @@ public final class FeatureLevelCommand {
             .mapToInt(each -> each.path("featureLevel").asInt())
             .max()
             .orElse(0);
-    if (level == 0) {
-      throw new CommandFailure(
-          ExitCode.EXISTS,
-          "masters of version 0.1.0 do not report a feature level; upgrade them first",
-          "oncefs version --servers");
-    }
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("featureLevel", level);
     fields.put("newest", FeatureLevel.LATEST.number());

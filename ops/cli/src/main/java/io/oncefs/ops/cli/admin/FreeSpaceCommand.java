@@ -1,23 +1,18 @@
 package io.oncefs.ops.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.CapacityInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.StorageUsage;
 import io.oncefs.client.Unavailable;
-import io.oncefs.client.UpgradeRequired;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.cluster.ChunkInspector;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.tier.TierStatus;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +57,7 @@ public final class FreeSpaceCommand implements Callable<Integer> {
       if (path != null) {
         var _ = fs.stat(path);
       }
-      disks = capacity(fs);
+      disks = fs.capacity();
       stored = disksOnly ? Optional.empty() : usage(fs);
       tierBytes = stored.isPresent() ? tierBytes(fs) : null;
     }
@@ -102,10 +97,10 @@ public final class FreeSpaceCommand implements Callable<Integer> {
     return totals.map(each -> sizes.cell(each.bytes(), options)).orElse(null);
   }
 
-  /** Returns null unless the caller is an administrator of a cluster that can have tiers. */
+  /** Returns null unless the caller is an administrator. */
   private @Nullable Long tierBytes(OnceFs fs)
       throws OnceFsException, CommandFailure, InterruptedException {
-    if (fs.featureLevel() < FeatureLevel.V5.number() || !fs.whoami().role().equals("admin")) {
+    if (!fs.whoami().role().equals("admin")) {
       return null;
     }
     try (ChunkInspector masters = cluster.inspector()) {
@@ -119,28 +114,7 @@ public final class FreeSpaceCommand implements Callable<Integer> {
     }
   }
 
-  private CapacityInfo capacity(OnceFs fs)
-      throws OnceFsException, CommandFailure, InterruptedException {
-    Optional<CapacityInfo> answer = OptionalRequest.attempt(fs::capacity);
-    if (answer.isPresent()) {
-      return answer.get();
-    }
-    // Older masters tell only administrators, on their admin port.
-    List<JsonNode> live =
-        Masters.of(cluster)
-            .servers()
-            .valueStream()
-            .filter(each -> each.path("live").asBoolean())
-            .toList();
-    return new CapacityInfo(
-        live.stream().mapToLong(each -> each.path("capacityBytes").asLong()).sum(),
-        live.stream().mapToLong(each -> each.path("freeBytes").asLong()).sum(),
-        live.size());
-  }
-
-  /**
-   * The disk space is shown even if the masters are too old to sum the files, or have no leader.
-   */
+  /** The disk space is shown even if the masters have no leader. */
   private Optional<StorageUsage> usage(OnceFs fs) throws OnceFsException {
     try {
       StorageUsage usage = fs.usage();
@@ -150,7 +124,7 @@ public final class FreeSpaceCommand implements Callable<Integer> {
                 + " not be obtained");
       }
       return Optional.of(usage);
-    } catch (UpgradeRequired | Unavailable unknown) {
+    } catch (Unavailable unknown) {
       options.say(
           "warning: the files, trash and snapshots are not counted: " + unknown.getMessage());
       return Optional.empty();

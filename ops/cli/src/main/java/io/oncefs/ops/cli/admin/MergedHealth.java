@@ -44,10 +44,7 @@ record MergedHealth(JsonNode document) {
     }
   }
 
-  /**
-   * Reports a master that could not continue the leader's archive. Older masters do not describe
-   * theirs.
-   */
+  /** Reports a master that could not continue the leader's archive. */
   private static void compareArchives(ObjectNode merged, String master, JsonNode archive) {
     JsonNode leaders = merged.path("archive");
     boolean sameLocation = locationOf(archive).equals(locationOf(leaders));

@@ -30,12 +30,7 @@ public final class TopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
     JsonNode load = Masters.preferLeader(Masters.of(cluster).fetch(Route.LOAD.path()));
-    if (!load.has("users")) {
-      throw new CommandFailure(
-          ExitCode.EXISTS,
-          "the masters are too old to report their users",
-          "oncefs version --servers");
-    } else if (!Masters.isFromLeader(load)) {
+    if (!Masters.isFromLeader(load)) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE, "no leader has answered", "oncefs cluster health");
     }

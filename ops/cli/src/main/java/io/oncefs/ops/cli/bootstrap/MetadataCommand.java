@@ -29,7 +29,6 @@ import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.protocol.TierChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.security.Credentials;
@@ -349,15 +348,6 @@ public final class MetadataCommand {
             : sourceName;
     location.start();
     report(options, location, restoredFrom, restored);
-    if (!restored.level().includes(FeatureLevel.V9)) {
-      options.say(
-          "warning: the restored state has feature level "
-              + restored.level().number()
-              + ", at which an old stream offset or ETag can match bytes that are written from now"
-              + " on, and nothing is salvaged; raise the level before writers resume:");
-      options.say(
-          "  oncefs feature-level raise --config " + ShellQuote.of(location.configuration()));
-    }
     if (!replacesOriginal) {
       options.say(
           "if the cluster has a tier or an archive, nothing is stored or deleted there until you"
@@ -535,25 +525,21 @@ public final class MetadataCommand {
             + restored.position().index()
             + " of the masters' log. Any later changes, such as renames, deletions and"
             + " transactions, are lost. Later appends are salvaged from the chunkservers"
-            + (restored.level().includes(FeatureLevel.V9)
-                ? ", and files cannot be appended to until all of those have reported."
-                : " once the feature level is 9."));
+            + ", and files cannot be appended to until all of those have reported.");
     options.say(
         "permissions, tokens and access keys are as they were at that entry, so repeat every later"
             + " revocation, chmod and chown; `oncefs token ls` and `oncefs access-key ls` show what"
             + " is valid now");
-    if (restored.level().includes(FeatureLevel.V10)) {
-      options.say(
-          restored.locks().isEmpty()
-              ? "the restored state has no locks; set any later ones again at once"
-              : "the restored state has only these locks; set any later ones again at once:");
-      restored
-          .locks()
-          .forEach(each -> options.say("  " + each.path() + ": " + each.lock().describe()));
-      options.say(
-          "retention waits until the restore is confirmed; outside locked trees, it waits for at"
-              + " most a day");
-    }
+    options.say(
+        restored.locks().isEmpty()
+            ? "the restored state has no locks; set any later ones again at once"
+            : "the restored state has only these locks; set any later ones again at once:");
+    restored
+        .locks()
+        .forEach(each -> options.say("  " + each.path() + ": " + each.lock().describe()));
+    options.say(
+        "retention waits until the restore is confirmed; outside locked trees, it waits for at"
+            + " most a day");
     options.say("to see what is salvaged:");
     options.say("  oncefs metadata report --config " + ShellQuote.of(location.configuration()));
     if (location.quorum().masters().size() > 1) {

@@ -16,10 +16,16 @@ import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.Readiness;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.http.Route;
+import io.oncefs.ops.http.ServerVersion;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -92,6 +98,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
         chunkservers.checkStoreKind(each);
       }
     }
+    requireWindow(masters);
     String token = ConfigOptions.of(home.configuration(), Section.SHARED).adminToken();
     QuorumChanges changes = new QuorumChanges(masters, token);
     StopWait gate = new StopWait(masters, changes, options::say);
@@ -118,6 +125,23 @@ public final class RollingRestartCommand implements Callable<Integer> {
     }
     options.output().print(grid);
     return ExitCode.OK.number();
+  }
+
+  /** Refuses a cluster that this version would not serve before all its servers are restarted. */
+  private static void requireWindow(Masters masters) throws CommandFailure, InterruptedException {
+    for (Map.Entry<String, JsonNode> each : masters.fetch(Route.VERSION.path()).entrySet()) {
+      ServerVersion master = ServerVersion.of(each.getKey(), each.getValue());
+      if (Objects.requireNonNullElse(master.masterFormat(), 0) < FeatureLevel.FLOOR.number()) {
+        throw new CommandFailure(
+            ExitCode.EXISTS,
+            String.format(
+                Locale.ROOT,
+                "nothing was restarted: master %s is too old for a rolling upgrade; stop all"
+                    + " servers on all hosts, and then start them with this version",
+                each.getKey()),
+            "oncefs version --servers");
+      }
+    }
   }
 
   /** Returns the servers of this cluster that have a directory on this machine. */

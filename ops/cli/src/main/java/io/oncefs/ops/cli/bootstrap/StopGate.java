@@ -17,9 +17,6 @@ final class StopGate {
   /** Three heartbeat intervals. The lease of a dead server lasts longer, so it is not used here. */
   private static final long FRESH_MILLIS_MAX = 3_000;
 
-  /** The minimum replication to assume when an older leader does not report it. */
-  private static final int DEFAULT_MINIMUM_REPLICAS = 2;
-
   private StopGate() {}
 
   /**
@@ -53,7 +50,7 @@ final class StopGate {
    * @param servers the leader's {@code /v1/servers}
    */
   static String chunkserver(JsonNode summary, JsonNode servers, String address) {
-    if (!summary.path("counted").asBoolean(true)) {
+    if (!summary.path("counted").asBoolean()) {
       return "the leader has not counted the chunks yet";
     }
     long atRisk = summary.path("oneReplica").asLong() + summary.path("unavailable").asLong();
@@ -61,7 +58,7 @@ final class StopGate {
       return Counted.of(atRisk, "chunk has", "chunks have")
           + " at most one good replica, or no fragment to spare: the repair must finish first";
     }
-    if (summary.path("silentStores").asLong() > 0 || hasNewOutage(servers)) {
+    if (summary.path("silentStores").asLong() > 0) {
       return "a chunkserver has just stopped answering, and the leader has not yet counted the"
           + " chunks that this puts at risk";
     }
@@ -98,24 +95,13 @@ final class StopGate {
     int others = firstAddresses.size();
     firstAddresses.keySet().removeAll(accepting);
     List<String> missing = List.copyOf(firstAddresses.values());
-    int needed = Math.min(others, summary.path("minimumReplicas").asInt(DEFAULT_MINIMUM_REPLICAS));
+    int needed = Math.min(others, summary.path("minimumReplicas").asInt());
     return others - missing.size() >= needed
         ? ""
         : "a new chunk needs "
             + needed
             + " other chunkservers, and none can be placed on "
             + String.join(", ", missing);
-  }
-
-  /** A leader of version 0.2.0 or earlier does not report {@code silentStores}. */
-  private static boolean hasNewOutage(JsonNode servers) {
-    for (JsonNode each : servers) {
-      if (each.path("live").asBoolean()
-          && each.path("heartbeatAgeMs").asLong() > FRESH_MILLIS_MAX) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static boolean acceptsNewChunks(JsonNode server) {

@@ -179,8 +179,8 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   /**
-   * Any master may lead, so each needs the archive. One that does not answer, or is too old, is
-   * reported by another check.
+   * Any master may lead, so each needs the archive. One that does not answer is reported by another
+   * check.
    */
   private static List<CheckResult> archive(Masters quorum) throws InterruptedException {
     List<CheckResult> results = new ArrayList<>();

@@ -18,7 +18,6 @@ import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.time.Duration;
@@ -190,7 +189,7 @@ public final class MirrorCommand {
                   : "what only this site had is in " + reversal.diverged()),
           Map.of("copiedBytes", reversal.copiedBytes(), "diverged", reversal.diverged()));
       if (!reversal.diverged().isEmpty()
-          && OptionalRequest.attempt(targetFs.locks()::list).orElse(List.of()).stream()
+          && targetFs.locks().list().stream()
               .anyMatch(each -> (each.path() + "/").startsWith(reversal.diverged() + "/"))) {
         options.say(
             "warning: the locked files there are whole, and include bytes that both sites have; the"

@@ -6,7 +6,6 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
-import io.oncefs.client.UpgradeRequired;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
 import java.io.PrintWriter;
@@ -61,7 +60,7 @@ public final class KeyWarning {
       // A user may move a file without being permitted to read it. It then counts as having its
       // directory's key.
       return path.equals("/") ? Optional.empty() : keyOf(fs, ClusterPath.parent(path));
-    } catch (NotFound | NotADirectory | InvalidArgument | UpgradeRequired unknown) {
+    } catch (NotFound | NotADirectory | InvalidArgument unknown) {
       return Optional.empty();
     }
   }

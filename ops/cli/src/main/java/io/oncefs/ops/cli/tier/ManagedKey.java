@@ -1,11 +1,8 @@
 package io.oncefs.ops.cli.tier;
 
-import io.oncefs.client.OnceFs;
-import io.oncefs.client.OnceFsException;
 import io.oncefs.client.core.Failure;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.FailureMapper;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.keys.ConfiguredKeys;
@@ -13,7 +10,6 @@ import io.oncefs.ops.keys.KeyFile;
 import io.oncefs.ops.keys.KeyProvider;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TierChange.ChangeKey.Action;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.tier.KeyStatus;
 import io.oncefs.protocol.tier.KeyVersion;
 import java.io.IOException;
@@ -49,16 +45,6 @@ final class ManagedKey implements AutoCloseable {
       throws CommandFailure, InterruptedException {
     if (!KeyVersion.isName(name)) {
       throw new CommandFailure(ExitCode.USAGE, KeyVersion.NAME_RULE);
-    }
-    try (OnceFs fs = cluster.connect()) {
-      if (fs.featureLevel() < FeatureLevel.V9.number()) {
-        throw new CommandFailure(
-            ExitCode.EXISTS,
-            "keys need feature level 9; upgrade all servers first",
-            "oncefs feature-level raise");
-      }
-    } catch (OnceFsException failed) {
-      throw FailureMapper.of(failed, List.of());
     }
     ChunkInspector masters = cluster.inspector();
     try {

@@ -129,11 +129,5 @@ class StopGateTest {
     assertEquals("", againstStoppingTheFirst());
     summary.put("silentStores", 1);
     assertTrue(againstStoppingTheFirst().contains("has just stopped answering"));
-
-    summary.remove("silentStores");
-    server(5, 5_000, "IN_SERVICE");
-    assertTrue(
-        againstStoppingTheFirst().contains("has just stopped answering"),
-        "its lease is valid, but its heartbeat is stale");
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.client.MirrorInfo;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,7 +18,21 @@ class MirrorCommandTest {
   })
   void aPromotionWarnsWhileTheSourceSeemsToRun(
       MirrorInfo.State state, long lagMillis, boolean warns) {
-    MirrorInfo mirror = new MirrorInfo("/b", "/a", state, Instant.EPOCH, Instant.EPOCH, 0, 0, "");
+    MirrorInfo mirror =
+        new MirrorInfo(
+            "/b",
+            "/a",
+            state,
+            Instant.EPOCH,
+            Instant.EPOCH,
+            0,
+            0,
+            "",
+            state != MirrorInfo.State.COPYING,
+            "",
+            "",
+            List.of(),
+            "");
     assertEquals(warns, MirrorCommand.liveSourceWarning(mirror, lagMillis).isPresent());
   }
 }

@@ -20,7 +20,6 @@ import io.oncefs.client.ReadChannel;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.client.Trimmed;
 import io.oncefs.common.Limits;
-import io.oncefs.ops.encryption.DecryptionCheck;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.List;
@@ -381,12 +380,6 @@ public final class ObjectStore {
           return updated;
         }
         continue;
-      }
-      if (new DecryptionCheck(fs).cloneLosesKey(from.path(), to.path())) {
-        throw new S3Error(
-            Code.InvalidRequest,
-            "The source is encrypted, and the target has no key. Give the target a key, or upgrade"
-                + " all servers and run `oncefs feature-level raise`.");
       }
       String staged = staging.newPath();
       try {

@@ -10,7 +10,6 @@ import io.oncefs.client.ReadChannel;
 import io.oncefs.client.Trimmed;
 import io.oncefs.client.Truncated;
 import io.oncefs.ops.gateway.store.S3Error.Code;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -272,13 +271,6 @@ final class Segments {
   private Map<String, byte[]> requireReadable(FileInfo file) throws IOException {
     // Unlike a status and the locations, the attributes need the permission to read.
     byte[] type = fs.attributes(file.path()).get(CONTENT_TYPE);
-    if (fs.featureLevel() < FeatureLevel.V9.number()) {
-      // Without revisions, a name could get other bytes after a truncation.
-      throw new S3Error(
-          Code.InvalidRequest,
-          "Segments need feature level 9. Upgrade all servers and run `oncefs feature-level"
-              + " raise`.");
-    }
     return type == null ? Map.of() : Map.of(CONTENT_TYPE, type);
   }
 

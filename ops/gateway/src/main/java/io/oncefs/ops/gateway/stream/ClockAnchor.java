@@ -3,7 +3,6 @@ package io.oncefs.ops.gateway.stream;
 import io.oncefs.client.ClusterTime;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
-import io.oncefs.client.UpgradeRequired;
 import io.oncefs.runtime.Clock;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -25,14 +24,10 @@ record ClockAnchor(long wallMillis, ClusterTime time) {
 
   private static final Pattern FORMAT = Pattern.compile("([0-9]{1,15}) ([0-9]{1,15}) (\\S+)");
 
-  /** Returns the present moment, or null if the masters are too old to report their time. */
-  static @Nullable ClockAnchor now(OnceFs fs, Clock clock) throws OnceFsException {
-    try {
-      ClusterTime time = fs.clusterTime();
-      return new ClockAnchor(clock.wallMillis(), time);
-    } catch (UpgradeRequired noClusterTime) {
-      return null;
-    }
+  /** Returns the present moment. */
+  static ClockAnchor now(OnceFs fs, Clock clock) throws OnceFsException {
+    ClusterTime time = fs.clusterTime();
+    return new ClockAnchor(clock.wallMillis(), time);
   }
 
   /** Returns null if the attribute is missing or malformed. */

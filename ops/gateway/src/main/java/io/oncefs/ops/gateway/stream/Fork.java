@@ -2,7 +2,6 @@ package io.oncefs.ops.gateway.stream;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
-import io.oncefs.client.PreconditionFailed;
 import io.oncefs.common.Limits;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,12 +37,7 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
     StreamFile.Span forked = end(from);
     StreamOffset end = forked.start();
     OnceFs fs = from.fs();
-    FileInfo clone;
-    try {
-      clone = fs.clone(source, path);
-    } catch (PreconditionFailed wouldLoseKey) {
-      throw StreamError.conflict(String.valueOf(wouldLoseKey.getMessage()));
-    }
+    FileInfo clone = fs.clone(source, path);
     // The clone was made by path, and after the offset was checked.
     if (fs.channel(source).info().id() != from.info().id()
         || !from.hasBytesBefore(end, from.channel().range(end.truncations()))) {

@@ -15,7 +15,6 @@ import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadChannel;
 import io.oncefs.client.ReadOnly;
-import io.oncefs.client.UpgradeRequired;
 import io.oncefs.ops.gateway.store.Caller;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
@@ -173,9 +172,8 @@ public final class Streams {
       return true;
     }
     ClockAnchor anchor = known.anchor;
-    ClockAnchor present = anchor == null ? null : ClockAnchor.now(fs, clock);
-    if (anchor != null && present != null) {
-      known.leadMillis = present.leadMillisSince(anchor);
+    if (anchor != null) {
+      known.leadMillis = ClockAnchor.now(fs, clock).leadMillisSince(anchor);
     }
     // Only the primary knows of recent appends by other clients.
     FileInfo exact = fs.stat(file.id());
@@ -197,11 +195,7 @@ public final class Streams {
 
   /** A stream does not expire while it has locked bytes. */
   static boolean hasLockedBytes(OnceFs fs, FileInfo file) throws OnceFsException {
-    try {
-      return file.length() > file.firstOffset() && !fs.locks().protecting(file.path()).isEmpty();
-    } catch (UpgradeRequired noLocks) {
-      return false;
-    }
+    return file.length() > file.firstOffset() && !fs.locks().protecting(file.path()).isEmpty();
   }
 
   private void renew(OnceFs fs, FileInfo file, Metadata known) throws IOException {
@@ -227,11 +221,10 @@ public final class Streams {
   private void renewAnchor(OnceFs fs, FileInfo file, Metadata known) throws OnceFsException {
     ClockAnchor anchor = known.anchor;
     ClockAnchor present = ClockAnchor.now(fs, clock);
-    if (present != null
-        && (anchor == null
-            || !present.isComparableTo(anchor)
-            || present.wallMillis() < anchor.wallMillis()
-            || present.leadMillisSince(anchor) > known.config.expiry().renewalMillis())) {
+    if (anchor == null
+        || !present.isComparableTo(anchor)
+        || present.wallMillis() < anchor.wallMillis()
+        || present.leadMillisSince(anchor) > known.config.expiry().renewalMillis()) {
       fs.setAttribute(file.path(), ClockAnchor.ATTRIBUTE, present.encode());
       known.anchor = present;
       known.leadMillis = 0;
@@ -242,9 +235,8 @@ public final class Streams {
   Map<String, byte[]> attributesOfNew(OnceFs fs, StreamConfig config, String path)
       throws OnceFsException {
     Map<String, byte[]> attributes = config.toAttributes(path);
-    ClockAnchor present = config.expiry().ttlSeconds() == null ? null : ClockAnchor.now(fs, clock);
-    if (present != null) {
-      attributes.put(ClockAnchor.ATTRIBUTE, present.encode());
+    if (config.expiry().ttlSeconds() != null) {
+      attributes.put(ClockAnchor.ATTRIBUTE, ClockAnchor.now(fs, clock).encode());
     }
     return attributes;
   }
@@ -257,10 +249,7 @@ public final class Streams {
         : known.deadlineMillis(stream.info());
   }
 
-  /**
-   * Returns the offsets of the bytes that are appended from now on. Their number of truncations may
-   * be a few seconds old below feature level 9, which can only make a later read fail.
-   */
+  /** Returns the offsets of the bytes that are appended from now on. */
   OffsetSpace appendOffsets(StreamFile stream) throws IOException {
     Metadata known = cache.getIfPresent(new Key(stream.caller(), stream.info().id()));
     long truncations =

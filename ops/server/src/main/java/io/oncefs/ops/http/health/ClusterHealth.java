@@ -54,11 +54,12 @@ public record ClusterHealth(
     problems.addAll(ServerProblems.of(servers, master.minimumReplicas(), capacity, disks, fixes));
     problems.addAll(WriterProblems.of(disks.rows()));
     if (log.role() == LogStatus.Role.LEADER) {
+      problems.addAll(UpgradeProblems.of(master.upgrade()));
       problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), capacity, fixes));
 
       problems.addAll(TransactionProblems.of(master.transactions()));
       SalvageStatus salvage = master.salvage();
-      String confirmAdvice = RecoveryProblems.confirmAdvice(salvage, master.featureLevel());
+      String confirmAdvice = RecoveryProblems.confirmAdvice(salvage);
       problems.addAll(TierProblems.of(master.tiers(), confirmAdvice));
       problems.addAll(LockProblems.of(master.locks(), confirmAdvice));
       problems.addAll(MirrorProblems.of(master.mirrors()));

@@ -3,7 +3,6 @@ package io.oncefs.ops.http.health;
 import io.oncefs.common.Printable;
 import io.oncefs.master.archive.ArchiveStatus;
 import io.oncefs.master.leader.salvage.SalvageStatus;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -73,14 +72,11 @@ final class RecoveryProblems {
    * Returns the next step towards confirming a restore. It suggests the confirmation only if the
    * leader would accept it.
    */
-  static String confirmAdvice(SalvageStatus salvage, FeatureLevel level) {
+  static String confirmAdvice(SalvageStatus salvage) {
     if (!salvage.confirmRefusal().isEmpty()) {
       return "the restore cannot be confirmed yet: " + salvage.confirmRefusal();
     }
-    return level.includes(FeatureLevel.V9)
-        ? "if this cluster replaces the original, and is not a rehearsal: oncefs metadata confirm"
-            + " --yes"
-        : "confirming the restore needs feature level 9; unless this is a rehearsal, upgrade all"
-            + " servers and run: oncefs feature-level raise";
+    return "if this cluster replaces the original, and is not a rehearsal: oncefs metadata confirm"
+        + " --yes";
   }
 }

@@ -147,8 +147,8 @@ final class TierProblems {
                       : "the tier " + Printable.of(each) + ", which the backup lacks")
                   + "; recovered files cannot be written meanwhile, and some cannot be read",
               each.isEmpty()
-                  ? "the leading master's log names the chunkserver and the cause; upgrade that"
-                      + " server, or correct its file tier-credentials or tier-uploads"
+                  ? "the leading master's log names the chunkserver and the cause; correct its"
+                      + " file tier-credentials or tier-uploads"
                   : "define the tier again with `oncefs tier set`, or, if it was never used, remove"
                       + " its section from every chunkserver's tier-credentials file"));
     }

@@ -26,8 +26,6 @@ import io.prometheus.metrics.model.snapshots.Quantile;
 import io.prometheus.metrics.model.snapshots.Quantiles;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
-import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,25 +42,14 @@ public final class PrometheusFamilies {
   private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
   private static final String TOTAL = "_total";
 
-  private final boolean deprecated;
   private final Map<String, List<GaugeDataPointSnapshot>> gauges = new TreeMap<>();
-  private final Map<String, List<UnknownDataPointSnapshot>> untyped = new TreeMap<>();
   private final Map<String, List<CounterDataPointSnapshot>> counters = new TreeMap<>();
   private final Map<String, List<SummaryDataPointSnapshot>> summaries = new TreeMap<>();
   private final Map<String, List<HistogramDataPointSnapshot>> histograms = new TreeMap<>();
 
-  /**
-   * Creates an empty collection.
-   *
-   * @param deprecated whether a renamed metric also appears under its deprecated name
-   */
-  public PrometheusFamilies(boolean deprecated) {
-    this.deprecated = deprecated;
-  }
-
-  /** Converts one registry, with deprecated names. */
+  /** Converts one registry. */
   public static MetricSnapshots of(MetricRegistry registry) {
-    PrometheusFamilies families = new PrometheusFamilies(true);
+    PrometheusFamilies families = new PrometheusFamilies();
     families.add(registry.getMetrics(), Labels.EMPTY);
     return new MetricSnapshots(families.snapshots());
   }
@@ -106,11 +93,10 @@ public final class PrometheusFamilies {
       MetricName name = MetricName.of(dropwizardName);
       Labels labels = name.labels().merge(extraLabels);
       RenamedMetric renamed = RenamedMetric.ALL.get(name.family());
-      if (renamed == null || deprecated) {
+      if (renamed == null) {
         gauge(name.family(), labels, number.doubleValue());
-      }
-      // Under a deprecated name, -1 stands for "unknown".
-      if (renamed != null && number.doubleValue() >= 0) {
+      } else if (number.doubleValue() >= 0) {
+        // A negative value stands for "unknown".
         double converted = number.doubleValue() / renamed.divisor();
         if (renamed.name().endsWith(TOTAL)) {
           counter(renamed.name().replaceFirst(TOTAL + "$", ""), labels, converted);
@@ -121,15 +107,9 @@ public final class PrometheusFamilies {
     }
   }
 
-  /** Prometheus reserves the suffix {@code _count}, so a deprecated name with it gets no type. */
   private void gauge(String family, Labels labels, double value) {
-    if (family.endsWith("_count")) {
-      points(untyped, family)
-          .add(UnknownDataPointSnapshot.builder().value(value).labels(labels).build());
-    } else {
-      points(gauges, family)
-          .add(GaugeDataPointSnapshot.builder().value(value).labels(labels).build());
-    }
+    points(gauges, family)
+        .add(GaugeDataPointSnapshot.builder().value(value).labels(labels).build());
   }
 
   private void counter(String family, Labels labels, double value) {
@@ -169,9 +149,6 @@ public final class PrometheusFamilies {
   }
 
   private static MetricMetadata metadata(String name, String suffix) {
-    if (name.startsWith("jvm_")) {
-      return new MetricMetadata(name, "Deprecated: use the standard JVM metrics.");
-    }
     MetricDescriptions.Family family = MetricDescriptions.FAMILIES.get(name + suffix);
     return family == null ? new MetricMetadata(name) : new MetricMetadata(name, family.help());
   }
@@ -180,7 +157,6 @@ public final class PrometheusFamilies {
   public List<MetricSnapshot> snapshots() {
     List<MetricSnapshot> all = new ArrayList<>();
     gauges.forEach((name, points) -> all.add(new GaugeSnapshot(metadata(name, ""), points)));
-    untyped.forEach((name, points) -> all.add(new UnknownSnapshot(metadata(name, ""), points)));
     counters.forEach((name, points) -> all.add(new CounterSnapshot(metadata(name, TOTAL), points)));
     summaries.forEach((name, points) -> all.add(new SummarySnapshot(metadata(name, ""), points)));
     histograms.forEach(

@@ -3,13 +3,14 @@ package io.oncefs.ops.http.metrics;
 import java.util.Map;
 
 /**
- * The conventional name of a gauge whose first name has the wrong type or unit.
+ * The exported name of a gauge whose name in its registry breaks Prometheus' conventions for types
+ * or units.
  *
  * @param name a counter if it ends in {@code _total}, otherwise a gauge
  * @param divisor converts the value to the base unit
  */
 record RenamedMetric(String name, double divisor) {
-  /** By the deprecated name. */
+  /** By the name in the registry. */
   static final Map<String, RenamedMetric> ALL =
       Map.ofEntries(
           rename("master_heartbeat_age_max_ms", "master_heartbeat_age_max_seconds", 1e3),

@@ -29,7 +29,7 @@ final class LoadPage implements Page {
    * The users of each kind of server.
    *
    * @param role a master's role, and otherwise empty
-   * @param silent the chunkservers that did not answer, or are too old to
+   * @param silent the chunkservers that did not answer
    */
   record Load(String role, Map<String, List<UserLoad>> users, List<String> silent) {}
 

@@ -4,11 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Metric;
-import com.codahale.metrics.MetricRegistry;
-import com.codahale.metrics.jvm.BufferPoolMetricSet;
-import com.codahale.metrics.jvm.GarbageCollectorMetricSet;
-import com.codahale.metrics.jvm.MemoryUsageGaugeSet;
-import com.codahale.metrics.jvm.ThreadStatesGaugeSet;
 import io.oncefs.common.RefusedBatches;
 import io.oncefs.master.ratis.RatisMetrics;
 import io.oncefs.ops.http.HttpResponse;
@@ -31,7 +26,6 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,15 +43,9 @@ final class MetricsPage implements Page {
   /** Registered once in a process, at the first scrape. */
   private static final class Jvm {
     static final PrometheusRegistry STANDARD = new PrometheusRegistry();
-    static final MetricRegistry DEPRECATED = new MetricRegistry();
 
     static {
       JvmMetrics.builder().register(STANDARD);
-      DEPRECATED.register("jvm.memory", new MemoryUsageGaugeSet());
-      DEPRECATED.register("jvm.gc", new GarbageCollectorMetricSet());
-      DEPRECATED.register("jvm.threads", new ThreadStatesGaugeSet());
-      DEPRECATED.register(
-          "jvm.buffers", new BufferPoolMetricSet(ManagementFactory.getPlatformMBeanServer()));
     }
 
     private Jvm() {}
@@ -74,22 +62,17 @@ final class MetricsPage implements Page {
 
   @Override
   public HttpResponse get(Map<String, String> query, CallContext caller) {
-    String deprecated = query.getOrDefault("deprecated", "true");
-    if (!deprecated.equals("true") && !deprecated.equals("false")) {
-      return HttpResponse.failure(400, "INVALID", "deprecated must be true or false");
-    }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
-      writer.write(
-          out, collect(deprecated.equals("true"), caller), EscapingScheme.UNDERSCORE_ESCAPING);
+      writer.write(out, collect(caller), EscapingScheme.UNDERSCORE_ESCAPING);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return new HttpResponse(200, PrometheusTextFormatWriter.CONTENT_TYPE, out.toString(UTF_8));
   }
 
-  private MetricSnapshots collect(boolean deprecated, CallContext caller) {
-    PrometheusFamilies families = new PrometheusFamilies(deprecated);
+  private MetricSnapshots collect(CallContext caller) {
+    PrometheusFamilies families = new PrometheusFamilies();
     if (node instanceof ChunkserverView chunkserver) {
       chunkserver
           .metricsByDisk()
@@ -110,9 +93,6 @@ final class MetricsPage implements Page {
               Labels.of("user", each.user(), "path", each.path(), "reason", each.reason()));
         }
       }
-    }
-    if (deprecated) {
-      families.add(Jvm.DEPRECATED.getMetrics(), Labels.EMPTY);
     }
     List<MetricSnapshot> all = families.snapshots();
     Jvm.STANDARD.scrape().forEach(all::add);

@@ -2,7 +2,6 @@ package io.oncefs.ops.http.view;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * One disk in {@code /v1/disks}. The field names are a published interface.
@@ -24,9 +23,4 @@ public record DiskRow(
     long appends,
     long appendedBytes,
     Map<String, Long> appendLatency,
-    List<Long> crowdedFiles) {
-  /** Chunkservers before version 0.5.0 report no files. */
-  public DiskRow {
-    crowdedFiles = Objects.requireNonNullElse(crowdedFiles, List.of());
-  }
-}
+    List<Long> crowdedFiles) {}

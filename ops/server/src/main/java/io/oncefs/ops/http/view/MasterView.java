@@ -11,6 +11,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.master.model.ShortFeed;
 import io.oncefs.master.service.LockSummary;
+import io.oncefs.master.service.UpgradeStatus;
 import io.oncefs.master.service.servers.Gateways;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.protocol.CallContext;
@@ -50,6 +51,11 @@ public interface MasterView extends NodeView {
 
   /** Returns the cluster's level, as far as this master has applied the log. */
   FeatureLevel featureLevel();
+
+  /** Returns what an upgrade leaves to the operator. */
+  default UpgradeStatus upgrade() {
+    return UpgradeStatus.NONE;
+  }
 
   TransactionSummary transactions();
 

@@ -456,7 +456,7 @@ class AdminPagesTest {
         text.contains("oncefs_append_latency_seconds{stage=\"queue\",quantile=\"0.99\"} 0.25"),
         text);
     assertTrue(text.contains("oncefs_append_latency_seconds_count{stage=\"store\"} 1"), text);
-    assertTrue(text.contains("jvm_memory_heap_used"), text);
+    assertTrue(text.contains("jvm_memory_used_bytes"), text);
   }
 
   @Test
@@ -468,7 +468,7 @@ class AdminPagesTest {
             (Gauge<Map<String, Double>>)
                 () -> Map.of("units.count", 3.0, "journal.segments", 1.0 * read.incrementAndGet()));
     String text = get("/metrics").body();
-    assertTrue(text.contains("oncefs_store_units_count 3.0"), text);
+    assertTrue(text.contains("oncefs_store_group_commits_total 3.0"), text);
     assertTrue(text.contains("oncefs_store_journal_segments 1.0"), text);
     assertEquals(1, read.get());
   }

@@ -45,11 +45,9 @@ final class Applications {
       ActorWorkload.Run run) {
     int operations = plan.operations();
     Set<Feature> features = scenario.features();
-    // The other features need at least level 8.
-    boolean alone = features.equals(Set.of(Feature.APPENDS, Feature.UPGRADE));
     upgrade =
         scenario.has(Feature.UPGRADE)
-            ? add(new UpgradeWorkload(cluster, run, operations, scenario.faults(), alone, seed))
+            ? add(new UpgradeWorkload(cluster, run, operations, scenario.faults()))
             : null;
 
     Supplier<String> paths = () -> "/";

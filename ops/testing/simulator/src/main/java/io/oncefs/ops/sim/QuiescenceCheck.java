@@ -10,7 +10,6 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
@@ -23,7 +22,6 @@ import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.ops.sim.tier.TierCheck;
 import io.oncefs.protocol.Fragment;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -80,9 +78,6 @@ final class QuiescenceCheck {
 
   /** Does not rely on the masters' list of the files with chunks to release. */
   private static long countPinning(RowSource rows) {
-    if (!Counters.level(rows).includes(FeatureLevel.V11)) {
-      return 0;
-    }
     return Scans.values(rows.rows(NamespaceTables.FILES).scan(null, null), UNLIMITED).stream()
         .filter(each -> new ChunkIndex(rows).pinnedBytes(each) > 0 && each.chargedBytes() == 0)
         .filter(each -> new PropertyIndex(rows).retention(each) != null)

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.ops.sim.coverage.CoverageProbe;
-import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs whole simulated clusters, each from its own seed. */
 @Tag("fixed")
@@ -164,16 +162,6 @@ class SimulationTest {
 
   @Test
   @Tag("long")
-  void theNextHeartbeatOfAMirrorClearsTheFailureOfAFileThatWasCopiedSince() {
-    SimulationPlan plan = new SimulationPlan(Workload.CONSUME, FaultMix.DAMAGE, 80);
-    SimulationResult result = new Simulation(636_562_399, plan).run();
-    assertEquals(List.of(), result.anomalies());
-    assertEquals(
-        1, result.checks().excused(Excuse.STATUS_AFTER_FAILED_COPY), "the seed lost its case");
-  }
-
-  @Test
-  @Tag("long")
   void aConsumerGoesOnWhenARestoreAbortsItsStagedCommit() {
     SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 30);
     assertEquals(List.of(), new Simulation(167_521_127, plan).run().anomalies());
@@ -181,49 +169,12 @@ class SimulationTest {
 
   @Test
   @Tag("long")
-  void theOperatorRepeatsARequestThatADelayedOneUndid() {
-    SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 30);
-    SimulationResult result = new Simulation(1_263_619_763, plan).run();
-    assertEquals(List.of(), result.anomalies());
-    assertEquals(1, result.checks().excused(Excuse.LATE_ADMIN_REQUEST), "the seed lost its case");
-  }
-
-  @Test
-  @Tag("long")
-  void aChunkMovesOnceTheRotationThatARestoreTookBackIsRepeated() {
-    SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 30);
-    SimulationResult result = new Simulation(119_618_412, plan).run();
-    assertEquals(List.of(), result.anomalies());
-    assertEquals(1, result.checks().excused(Excuse.ROTATION_ROLLED_BACK), "the seed lost its case");
-  }
-
-  @ParameterizedTest
-  @ValueSource(longs = {1_122_308_209, 1_122_308_804})
-  @Tag("long")
-  void aRetentionDeletesAPromotedCopyBeforeItsWriterReturns(long seed) {
-    SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 30);
-    SimulationResult result = new Simulation(seed, plan).run();
-    assertEquals(List.of(), result.anomalies());
-    assertTrue(result.checks().excused(Excuse.COPY_EMPTIED) > 0, "the seed lost its case");
-  }
-
-  @Test
-  @Tag("long")
   void aRepeatedOrderDoesNotReplaceAVerifiedObject() {
-    SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 30);
+    SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 29);
     SimulationResult result = new Simulation(1_122_308_781, plan).run();
     assertEquals(List.of(), result.anomalies());
     assertTrue(
         result.probeHits().containsKey(CoverageProbe.IMAGE_REPEATED), "the seed lost its case");
-  }
-
-  @Test
-  @Tag("long")
-  void theFirstLevelIsRaisedAlthoughAChunkserverHasASlowClock() {
-    SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 30);
-    SimulationResult result = new Simulation(813_634_534, plan).run();
-    assertEquals(List.of(), result.anomalies());
-    assertEquals(1, result.checks().excused(Excuse.FIRST_LEVEL_DELAYED), "the seed lost its case");
   }
 
   @Test

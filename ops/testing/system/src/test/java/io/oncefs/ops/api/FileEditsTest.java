@@ -165,7 +165,7 @@ class FileEditsTest {
     try (Appender reopened = fs.appender("/freed").writer("w").open()) {
       assertEquals(
           1, assertThrows(RecordTrimmed.class, () -> reopened.append(1, record)).sequence());
-      assertEquals(new AppendResult(2L * CHUNK, CHUNK, 3, true), reopened.append(3, record));
+      assertEquals(new AppendResult(2L * CHUNK, CHUNK, 3, true, false), reopened.append(3, record));
 
       fs.truncate("/freed", 3L * CHUNK);
       AppendResult cut = reopened.append(4, record);
@@ -207,7 +207,7 @@ class FileEditsTest {
     }
     try (Appender sameName = fs.appender("/clone/to").writer("w").open()) {
       assertEquals(0, sameName.lastSequence());
-      assertEquals(new AppendResult(4, 3, 1, false), sameName.append(1, utf8(" to")));
+      assertEquals(new AppendResult(4, 3, 1, false, false), sameName.append(1, utf8(" to")));
     }
 
     assertEquals("both from", text(fs, "/clone/from"));
@@ -224,14 +224,14 @@ class FileEditsTest {
 
       assertTrue(fs.finish("/final").finished());
 
-      assertEquals(new AppendResult(3, 3, 2, true), writer.append(2, utf8("two")));
+      assertEquals(new AppendResult(3, 3, 2, true, false), writer.append(2, utf8("two")));
       assertThrows(FileFinished.class, () -> writer.append(3, utf8("three")));
     }
     try (OnceFs other = OnceFs.connect(CLUSTER.masters());
         Appender reopened = other.appender("/final").writer("w").open()) {
       assertEquals(2, reopened.lastSequence());
-      assertEquals(new AppendResult(0, 3, 1, true), reopened.append(1, utf8("one")));
-      assertEquals(new Resolution.Committed(3, 3), reopened.resolve(2));
+      assertEquals(new AppendResult(0, 3, 1, true, false), reopened.append(1, utf8("one")));
+      assertEquals(new Resolution.Committed(3, 3, false), reopened.resolve(2));
       assertEquals(new Resolution.Never(), reopened.resolve(3));
       assertThrows(FileFinished.class, () -> reopened.append(3, utf8("three")));
     }

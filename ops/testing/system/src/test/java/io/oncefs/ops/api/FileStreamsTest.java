@@ -138,8 +138,8 @@ class FileStreamsTest {
     Appender writer = fs.appender("/conditional").writer("w").open();
     AppendCondition empty = AppendCondition.ifLength(0);
 
-    assertEquals(new AppendResult(0, 3, 5, false), writer.append(5, utf8("one"), empty));
-    assertEquals(new AppendResult(0, 3, 5, true), writer.append(5, utf8("one"), empty));
+    assertEquals(new AppendResult(0, 3, 5, false, false), writer.append(5, utf8("one"), empty));
+    assertEquals(new AppendResult(0, 3, 5, true, false), writer.append(5, utf8("one"), empty));
     assertThrows(PreconditionFailed.class, () -> writer.append(6, utf8("no"), empty));
     CompletableFuture<AppendResult> refused = writer.appendAsync(7, utf8("no"), empty);
     CompletableFuture<AppendResult> accepted =

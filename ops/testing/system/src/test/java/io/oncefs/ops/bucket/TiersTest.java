@@ -288,7 +288,8 @@ class TiersTest {
     assertRecords(fs, "/logs/app", RECORDS);
     try (Appender writer = fs.appender("/logs/app").writer("ingest").open()) {
       assertEquals(
-          new AppendResult(2L * RECORD_BYTES, RECORD_BYTES, 3, true), writer.append(3, record(3)));
+          new AppendResult(2L * RECORD_BYTES, RECORD_BYTES, 3, true, false),
+          writer.append(3, record(3)));
       store.mode = FakeS3.Mode.BROKEN;
       assertEquals(
           (long) RECORDS * RECORD_BYTES, writer.append(RECORDS + 1, record(RECORDS + 1)).offset());

@@ -175,7 +175,8 @@ class ErasureCodingTest {
     assertRecords(fs);
     try (Appender writer = fs.appender(LOG).writer("ingest").open()) {
       assertEquals(
-          new AppendResult(2L * RECORD_BYTES, RECORD_BYTES, 3, true), writer.append(3, record(3)));
+          new AppendResult(2L * RECORD_BYTES, RECORD_BYTES, 3, true, false),
+          writer.append(3, record(3)));
     }
     assertTrue(exits(10, "fsck /").out().contains("fragment "));
     until(() ->

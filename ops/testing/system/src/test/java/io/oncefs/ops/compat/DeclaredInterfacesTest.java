@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Nothing that the code declares for programs to use is removed. */
+/** What the code declares for programs to use is listed, and is not removed without notice. */
 class DeclaredInterfacesTest {
 
   @Test

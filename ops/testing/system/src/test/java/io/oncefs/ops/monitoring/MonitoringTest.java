@@ -139,16 +139,12 @@ class MonitoringTest {
 
   @Test
   @Order(1)
-  void promtoolObjectsOnlyToFourDeprecatedNames() throws Exception {
+  void promtoolObjectsToNoMetric() throws Exception {
     String chunkserver = cluster.chunkservers().get(0).httpAddress();
+    assertEquals(Set.of(), lint(leader(), "/metrics"));
+    assertEquals(Set.of(), lint(chunkserver, "/metrics"));
+    // The example configuration of version 0.5.0 has this parameter.
     assertEquals(Set.of(), lint(leader(), "/metrics?deprecated=false"));
-    assertEquals(Set.of(), lint(chunkserver, "/metrics?deprecated=false"));
-    assertEquals(
-        Set.of("oncefs_master_heartbeat_age_max_ms", "oncefs_master_seal_age_max_ms"),
-        lint(leader(), "/metrics"));
-    assertEquals(
-        Set.of("oncefs_chunkserver_heartbeat_age_ms", "oncefs_chunkserver_storing_ms"),
-        lint(chunkserver, "/metrics"));
   }
 
   private List<String> query(String expression) throws Exception {

@@ -5,15 +5,13 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.client.Retention;
 import io.oncefs.client.Transaction;
-import io.oncefs.client.UpgradeRequired;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
 /**
  * Calls each operation of the client that needs no TLS, for {@code
- * ops/testing/compat/upgrade-check}. It prints how many worked and how many required an upgrade,
- * and fails on any other exception.
+ * ops/testing/compat/upgrade-check}. It prints their number, and fails on any exception.
  */
 public final class EveryOperation {
   private static final byte[] BYTES = {1, 2, 3};
@@ -21,7 +19,6 @@ public final class EveryOperation {
   private final OnceFs fs;
   private final String root;
   private int worked;
-  private int refused;
 
   private interface Operation {
     void on(String file) throws IOException;
@@ -37,7 +34,7 @@ public final class EveryOperation {
     try (OnceFs fs = OnceFs.connect(args[0])) {
       EveryOperation calls = new EveryOperation(fs, args[1]);
       calls.run();
-      System.out.println(calls.worked + " worked, " + calls.refused + " required an upgrade");
+      System.out.println(calls.worked + " operations worked");
     }
   }
 
@@ -115,13 +112,9 @@ public final class EveryOperation {
   }
 
   private void call(Operation operation) throws IOException {
-    String file = root + "/" + (worked + refused);
+    String file = root + "/" + worked;
     fs.append(file, BYTES);
-    try {
-      operation.on(file);
-      worked++;
-    } catch (UpgradeRequired expected) {
-      refused++;
-    }
+    operation.on(file);
+    worked++;
   }
 }

@@ -30,6 +30,7 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -87,22 +89,29 @@ class StoredDataIT {
   void aMetadataBackupIsRestored() throws Exception {
     installed.unpackFixture(FORMAT_1);
 
-    String printed =
-        installed
-            .shell(
-                """
-                rm -r oncefs/local/master-*
-                oncefs metadata restore --yes --from backup/snapshot-* --dir oncefs/local/master-14640 2>&1
-                add-chunkserver --existing
-                """)
-            .ok();
+    installed
+        .shell(
+            """
+            rm -r oncefs/local/master-*
+            oncefs metadata restore --yes --from backup/snapshot-* --dir oncefs/local/master-14640
+            add-chunkserver --existing
+            """)
+        .ok();
 
-    assertTrue(printed.contains("the restored state has feature level 1, at which"), printed);
-    assertTrue(printed.contains("oncefs feature-level raise --config "), printed);
     try (OnceFs fs = OnceFs.connect(MASTERS)) {
       assertContents(fs);
       assertEquals(3, installed.inProcess("stat /after-backup").exit());
+      // The restore has raised the level first, so the later file is salvaged.
+      assertEquals(List.of(lines(1, 10)), lostAndFound(fs));
     }
+  }
+
+  private static List<String> lostAndFound(OnceFs fs) throws IOException {
+    List<String> contents = new ArrayList<>();
+    for (FileInfo each : fs.list("/lost+found")) {
+      contents.add(text(fs, each.path()));
+    }
+    return contents;
   }
 
   @Test
@@ -143,7 +152,7 @@ class StoredDataIT {
       // This record is trimmed, but its chunk still has readable bytes.
       assertEquals(999 * LINE, writer.append(1_000, line(1_000)).offset());
       assertEquals(
-          new AppendResult(1_199 * LINE, (int) LINE, 1_200, true),
+          new AppendResult(1_199 * LINE, (int) LINE, 1_200, true, false),
           writer.append(1_200, line(1_200)));
       assertEquals(1_500 * LINE, writer.append(EVENTS + 1, line(1_501)).offset());
     }
@@ -392,7 +401,13 @@ class StoredDataIT {
     return lines(number, number).getBytes(UTF_8);
   }
 
+  /** No operator has raised the level, and the way back to the previous release is open. */
+  static void assertAtFloor(OnceFs fs) throws IOException {
+    assertEquals(FeatureLevel.FLOOR.number(), fs.featureLevel());
+  }
+
   private void assertContents(OnceFs fs) throws IOException {
+    assertAtFloor(fs);
     assertEquals(lines(1, 2_000), text(fs, "/data/numbers"));
     assertEquals(lines(1, 20_000), text(fs, "/data/large"));
     assertEquals(lines(1, EVENTS), text(fs, "/logs/events"));

@@ -21,8 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,9 +38,6 @@ class StoredFeaturesIT {
   private static final String S3 = "http://127.0.0.1:24662/";
   private static final String STREAM = "http://127.0.0.1:24663/streams/orders";
   private static final String CURL = "curl -sS --fail-with-body --noproxy '*' ";
-  private static final String METRICS = "http://127.0.0.1:24642/metrics";
-  private static final Predicate<String> ALL_LISTED =
-      Pattern.compile("oncefs_master_chunkservers_unlisted(\\{.*})? 0(\\.0)?").asMatchPredicate();
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   @AutoClose private Installation installed;
@@ -66,18 +61,13 @@ class StoredFeaturesIT {
         .shell("bootstrap-quorum --existing; add-chunkserver --existing; add-gateway --port 24662")
         .ok();
     try (OnceFs fs = OnceFs.connect(MASTERS)) {
-      assertEquals(8, fs.featureLevel());
+      StoredDataIT.assertAtFloor(fs);
       assertIn("archive", fs, "/cold");
       assertIn("3+2", fs, "/coded");
       assertStream();
       assertFeed(fs);
       String segments = CURL + S3 + "logs?prefix=events/.segments/";
-      assertTrue(installed.shell(segments).out().contains("need feature level 9"));
-
-      installed.inProcess("feature-level raise").ok();
-      await()
-          .atMost(PATIENCE)
-          .until(() -> installed.shell(segments).out().contains("<Key>events/.segments/0"));
+      assertTrue(installed.shell(segments).ok().contains("<Key>events/.segments/0"));
       assertAll(
           () -> assertEquals(lines(1, 2_100), text(fs, "/logs/events")),
           () -> assertEquals(lines(1, 20_000), text(fs, "/data/large")),
@@ -107,21 +97,12 @@ class StoredFeaturesIT {
       await()
           .atMost(PATIENCE)
           .until(() -> installed.inProcess("cluster health").out().contains("TIER_UNDEFINED"));
-      await()
-          .atMost(PATIENCE)
-          .ignoreExceptions()
-          .until(() -> text(fs, "/coded").equals(lines(1, 2_000)));
-
-      // The backup does not know the files that held the objects, so the tier's file is lost.
+      StoredDataIT.assertAtFloor(fs);
       assertEquals(2, installed.inProcess("metadata confirm").exit());
-      assertEquals(5, installed.inProcess("metadata confirm --yes").exit());
-      // A listing of replicas after the raise would start a salvage, which waits for the tier.
-      await()
-          .atMost(PATIENCE)
-          .until(() -> installed.shell(CURL + METRICS).out().lines().anyMatch(ALL_LISTED));
-      installed
-          .shell("oncefs feature-level raise; oncefs metadata confirm --yes --discard-lost")
-          .ok();
+      // The backup does not know the files that held the objects, so the tier is given up.
+      installed.shell(": >oncefs/local/tier-credentials").ok();
+      installed.inProcess("metadata report --wait 3m").ok();
+      installed.inProcess("metadata confirm --yes --discard-lost").ok();
       assertEquals(lines(1, 2_000), text(fs, "/coded"));
     }
   }
@@ -135,7 +116,7 @@ class StoredFeaturesIT {
     assertEquals(lines(1, 2_000), text(fs, path));
     try (Appender writer = fs.appender(path).writer("ingest").open()) {
       assertEquals(
-          new AppendResult(lines(1, 6).length(), line(7).length, 7, true),
+          new AppendResult(lines(1, 6).length(), line(7).length, 7, true, false),
           writer.append(7, line(7)));
     }
   }

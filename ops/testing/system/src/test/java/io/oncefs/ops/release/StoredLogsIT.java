@@ -72,6 +72,7 @@ class StoredLogsIT {
     OPENED.push(cluster);
     fs = cluster.connect();
     OPENED.push(fs);
+    StoredDataIT.assertAtFloor(fs);
     GatewaySettings settings =
         GatewaySettings.of(
             ConfigFactory.parseString("oncefs.gateway.address = \"127.0.0.1:" + S3_PORT + "\"")

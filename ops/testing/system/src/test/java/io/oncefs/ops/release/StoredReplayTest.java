@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Applies the log of each fixture from its first entry, and compares the rows with those that its
  * release wrote. A lagging follower, a new master and an archive all apply old entries in this way.
  */
+@Tag("long")
+@Tag("fixed")
 class StoredReplayTest {
   /** The first release stored no time in the rows of chunks, which a replay adds. */
   private static final String WITHOUT_CHUNK_TIMES = "09ea0a7b.tar.gz";

@@ -127,6 +127,8 @@ class StoredSitesIT {
     OnceFs first = closeLater(plain.connect());
     OnceFs second = closeLater(secure.connect());
     assertAll(
+        () -> StoredDataIT.assertAtFloor(first),
+        () -> StoredDataIT.assertAtFloor(second),
         () -> assertFiles(first),
         () -> assertOldChunksStartEarly(first),
         () -> StoredDataIT.assertPermissions(first),
@@ -159,6 +161,7 @@ class StoredSitesIT {
 
     OnceFs fs = closeLater(secure.connect());
     assertAll(
+        () -> StoredDataIT.assertAtFloor(fs),
         () -> assertAccess(fs),
         () -> assertEncryptedChunks(fs),
         () -> assertConsumerResumes(fs),
@@ -166,7 +169,7 @@ class StoredSitesIT {
   }
 
   @Test
-  void copiesThatWouldLoseTheirKeyWaitForTheRaise() throws Exception {
+  void copiesKeepTheirKeyWithoutARaiseByTheOperator() throws Exception {
     OnceFs fs = closeLater(plain.connect());
     String config = "--config=" + work.resolve("oncefs/local/oncefs.conf");
     run("key", "create", "red", config);
@@ -180,24 +183,13 @@ class StoredSitesIT {
     HttpRequest copy = put(BUCKET + "copy", "x-amz-copy-source", "/bucket/object");
     HttpRequest fork = put(STREAMS + "fork", "Stream-Forked-From", "/streams/orders");
 
-    for (HttpRequest each : List.of(copy, fork)) {
-      HttpResponse<String> refused = http.send(each, BodyHandlers.ofString());
-      assertEquals(each.equals(copy) ? 400 : 409, refused.statusCode(), refused.body());
-      assertTrue(refused.body().contains("feature-level raise"), refused.body());
-    }
-    CommandResult refused = CommandResult.run("cp", "/bucket/object", "/copy", config);
-    assertTrue(
-        refused.exit() != 0 && refused.toString().contains("feature-level raise"),
-        refused.toString());
-
-    fs.mkdirs("/bucket/keyed");
-    fs.setStoragePolicy("/bucket/keyed", fs.storagePolicy("/bucket/object").orElseThrow().policy());
-    HttpRequest safe = put(BUCKET + "keyed/copy", "x-amz-copy-source", "/bucket/object");
-    assertEquals(200, http.send(safe, BodyHandlers.discarding()).statusCode());
-
-    run("feature-level", "raise", config);
     assertEquals(200, http.send(copy, BodyHandlers.discarding()).statusCode());
-    assertEquals("red", fs.storagePolicy("/bucket/copy").orElseThrow().policy().key());
+    assertEquals(201, http.send(fork, BodyHandlers.discarding()).statusCode());
+    run("cp", "/bucket/object", "/clone", config);
+
+    for (String each : List.of("/bucket/copy", "/streams/fork", "/clone")) {
+      assertEquals("red", fs.storagePolicy(each).map(it -> it.policy().key()).orElse(""), each);
+    }
   }
 
   private static HttpRequest put(String url, String... headers) {
@@ -229,7 +221,8 @@ class StoredSitesIT {
     try (Appender writer = fs.appender(path).writer("ingest").open()) {
       for (int each : List.of(7, last, last + 1)) {
         assertEquals(
-            new AppendResult(lines(1, each - 1).length(), line(each).length, each, each <= last),
+            new AppendResult(
+                lines(1, each - 1).length(), line(each).length, each, each <= last, false),
             writer.append(each, line(each)));
       }
     }

@@ -83,6 +83,7 @@ class StoredSkipsIT {
     OPENED.push(cluster);
     fs = cluster.connect();
     OPENED.push(fs);
+    StoredDataIT.assertAtFloor(fs);
   }
 
   /** The jar of the store was compiled against version 0.5.0. */

@@ -121,7 +121,7 @@ class CodedLogTest {
       }
       try (Appender writer = fs.appender(LOG).writer("ingest").open()) {
         assertEquals(
-            new AppendResult(6L * RECORD_BYTES, RECORD_BYTES, 7, true),
+            new AppendResult(6L * RECORD_BYTES, RECORD_BYTES, 7, true, false),
             writer.append(7, record(7)));
       }
 

@@ -9,7 +9,6 @@ import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Retention;
 import io.oncefs.client.Unavailable;
 import io.oncefs.ops.cli.command.HumanSize;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.protocol.file.TreeLock;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -49,11 +48,9 @@ final class DueBytes {
   DueBytes(OnceFs fs, String top) throws OnceFsException {
     this.fs = fs;
     this.top = top;
-    this.retentions = new HashMap<>(OptionalRequest.attempt(fs::retentions).orElse(Map.of()));
+    this.retentions = new HashMap<>(fs.retentions());
     fs.retention(top).ifPresent(each -> retentions.put(each.path(), each.retention()));
-    OptionalRequest.attempt(() -> fs.locks().list())
-        .orElse(List.of())
-        .forEach(each -> locks.put(each.path(), each));
+    fs.locks().list().forEach(each -> locks.put(each.path(), each));
   }
 
   /** Assumes another retention for the tree. */

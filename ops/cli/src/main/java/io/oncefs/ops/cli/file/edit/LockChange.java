@@ -9,7 +9,6 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import java.io.Console;
 import java.util.Optional;
 
@@ -51,15 +50,15 @@ record LockChange(OnceFs fs, OutputOptions options, LockInfo old, LockInfo next)
   }
 
   private Optional<String> warning() throws OnceFsException {
-    String when =
-        fs.featureLevel() >= FeatureLevel.V11.number()
-            ? "after oncefs.master.lock-grace, which is an hour by default"
-            : "at once";
     return new DueBytes(fs, old.path())
         .with(next)
         .describe()
         .map(due ->
-            "in " + old.path() + ", a retention will permanently remove " + due + " " + when);
+            "in "
+                + old.path()
+                + ", a retention will permanently remove "
+                + due
+                + " after oncefs.master.lock-grace, which is an hour by default");
   }
 
   @SuppressWarnings("SystemConsoleNull") // Since Java 25, it can be null again.

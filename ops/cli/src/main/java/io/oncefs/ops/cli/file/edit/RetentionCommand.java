@@ -17,7 +17,6 @@ import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,10 +103,7 @@ public final class RetentionCommand {
       fs.setRetention(path, wanted);
       options.say(path + ": " + describe(wanted));
       due.ifPresent(each -> options.say("warning: this permanently removes " + each + " now"));
-      for (LockInfo each :
-          forever
-              ? List.<LockInfo>of()
-              : OptionalRequest.attempt(() -> fs.locks().protecting(path)).orElse(List.of())) {
+      for (LockInfo each : forever ? List.<LockInfo>of() : fs.locks().protecting(path)) {
         if (each.hold() || wanted.maxBytes() > 0 || wanted.maxAge().compareTo(each.minAge()) < 0) {
           options.say(
               "warning: the lock of "

@@ -13,7 +13,6 @@ import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
 import io.oncefs.ops.cli.file.TreeWalk;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.protocol.security.Permission;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,11 +105,7 @@ public final class ListCommand implements Callable<Integer> {
     List<FileInfo> entries = List.copyOf(batch);
     batch.clear();
     Map<String, FilePermissions> permissions =
-        detailed
-            ? OptionalRequest.attempt(
-                    () -> fs.permissionsOf(entries.stream().map(FileInfo::path).toList()))
-                .orElse(Map.of())
-            : Map.of();
+        detailed ? fs.permissionsOf(entries.stream().map(FileInfo::path).toList()) : Map.of();
     entries.forEach(each -> rows.row(cells(each, permissions.get(each.path()))));
   }
 

@@ -15,7 +15,6 @@ import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -99,8 +98,7 @@ public final class StatCommand implements Callable<Integer> {
       fields.put("group", permissions.group().isEmpty() ? null : permissions.group());
       fields.put("mode", String.format(Locale.ROOT, "%04o", permissions.mode()));
     }
-    List<LockInfo> locks =
-        OptionalRequest.attempt(() -> fs.locks().protecting(info.path())).orElse(List.of());
+    List<LockInfo> locks = fs.locks().protecting(info.path());
     if (!locks.isEmpty()) {
       fields.put(
           "locks",

@@ -17,7 +17,6 @@ import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Globs;
 import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.text.Counted;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -111,10 +110,7 @@ public final class UsageCommand implements Callable<Integer> {
 
   private void measure(OnceFs fs, String path, Usage usage) throws OnceFsException {
     FileInfo top = fs.stat(path);
-    QuotaInfo quota =
-        walk || depth > 0 || !top.directory()
-            ? null
-            : OptionalRequest.attempt(() -> fs.quota(path)).flatMap(found -> found).orElse(null);
+    QuotaInfo quota = walk || depth > 0 || !top.directory() ? null : fs.quota(path).orElse(null);
     if (quota != null) {
       grid.row(sizes.cell(quota.bytes(), options), null, null, null, path);
       options.say(

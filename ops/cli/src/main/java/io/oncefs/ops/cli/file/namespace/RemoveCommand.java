@@ -113,7 +113,7 @@ public final class RemoveCommand implements Callable<Integer> {
     try {
       outcome.run();
       if (TemporaryUpload.isTemporary(ClusterPath.name(path))) {
-        TemporaryUpload.expunge(fs, path);
+        fs.emptyTrash(path);
       }
     } catch (NotFound | NotADirectory absent) {
       if (!force) {

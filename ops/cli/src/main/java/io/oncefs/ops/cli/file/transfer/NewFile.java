@@ -46,11 +46,11 @@ public record NewFile(FileSettings settings, Map<String, String> attributes) {
     at(fs, path).mode(PRIVATE).create();
   }
 
-  /** Returns the permissions of a path; none if it is missing, or the masters are too old. */
+  /** Returns the permissions of a path; none if it is missing. */
   public static Optional<FilePermissions> permissionsAt(OnceFs fs, String path)
       throws OnceFsException {
     try {
-      return OptionalRequest.attempt(() -> fs.permissions(path));
+      return Optional.of(fs.permissions(path));
     } catch (NotFound absent) {
       return Optional.empty();
     }

@@ -2,7 +2,6 @@ package io.oncefs.ops.cli.file.transfer;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FileUpload;
-import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.runtime.real.Threads;
@@ -49,11 +48,6 @@ public final class TemporaryUpload {
   /** Whether this is the name of a temporary file of any upload or copy. */
   public static boolean isTemporary(String name) {
     return NAME.matcher(name).matches();
-  }
-
-  /** Removes a deleted temporary file from the trash, unless the masters are too old for that. */
-  public static void expunge(OnceFs fs, String path) throws OnceFsException {
-    var _ = OptionalRequest.attempt(() -> fs.emptyTrash(path));
   }
 
   /** Uploads a stream, and returns the published file. */

@@ -6,7 +6,6 @@ import io.oncefs.client.FileBuilder;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.FileSettings;
-import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.LimitExceeded;
 import io.oncefs.client.NamespaceBatch;
 import io.oncefs.client.NotFound;
@@ -14,7 +13,6 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Retention;
-import io.oncefs.client.UpgradeRequired;
 import io.oncefs.client.core.RecordEnds;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.cli.command.ClusterPath;
@@ -23,10 +21,8 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.PathFailures.Step;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.file.transfer.NewFile;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Streams;
-import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.transfer.Upload;
 import io.oncefs.ops.encryption.DecryptionCheck;
 import java.io.IOException;
@@ -112,12 +108,7 @@ public final class ClusterTree implements FileTree {
       return new Entry(info.path(), Kind.DIRECTORY, 0, "");
     }
     FileInfo exact = info.lengthExact() ? info : fs.stat(info.path());
-    byte[] link =
-        exact.length() == 0
-            ? OptionalRequest.attempt(() -> fs.attributes(info.path()))
-                .map(all -> all.get(LINK))
-                .orElse(null)
-            : null;
+    byte[] link = exact.length() == 0 ? fs.attributes(info.path()).get(LINK) : null;
     return link == null
         ? new Entry(
             info.path(), Kind.FILE, ReadableBytes.of(exact), ReadableBytes.trimWarning(exact))
@@ -166,14 +157,14 @@ public final class ClusterTree implements FileTree {
 
   private void deleteTemporary(String path) throws OnceFsException {
     fs.delete(path, true);
-    TemporaryUpload.expunge(fs, path);
+    fs.emptyTrash(path);
   }
 
   @Override
   public void markAsCopy(String directory, String id) throws OnceFsException {
     try {
       fs.setAttribute(directory, COPY, id.getBytes(UTF_8));
-    } catch (InvalidArgument | UpgradeRequired | PermissionDenied unmarked) {
+    } catch (PermissionDenied unmarked) {
       // A later copy can still recognize the directory by the names in it.
     }
   }
@@ -182,7 +173,7 @@ public final class ClusterTree implements FileTree {
   public boolean isMarkedAsCopy(String directory, String id) throws OnceFsException {
     try {
       return Arrays.equals(fs.attributes(directory).get(COPY), id.getBytes(UTF_8));
-    } catch (InvalidArgument | UpgradeRequired | PermissionDenied unknown) {
+    } catch (PermissionDenied unknown) {
       return false;
     }
   }
@@ -313,17 +304,14 @@ public final class ClusterTree implements FileTree {
       create(cloning ? likeSource(source) : newFile, path, transfer);
       long length = Upload.fill(fs, path, in, progress).length();
       // This seals the last chunk, which a quota would otherwise charge at its capacity.
-      var _ = OptionalRequest.attempt(() -> fs.truncate(path, length));
+      fs.truncate(path, length);
     }
     copyRecordEnds(source.path(), path);
   }
 
   /** Gives a copy that is not a clone the record ends of its source. It lacks the trimmed bytes. */
   private void copyRecordEnds(String source, String copy) throws OnceFsException {
-    byte[] value =
-        OptionalRequest.attempt(() -> fs.attributeOfEach(List.of(source), RecordEnds.ATTRIBUTE))
-            .map(values -> values.get(source))
-            .orElse(null);
+    byte[] value = fs.attributeOfEach(List.of(source), RecordEnds.ATTRIBUTE).get(source);
     if (value == null) {
       return;
     }
@@ -360,8 +348,8 @@ public final class ClusterTree implements FileTree {
       fs.mkdirs(ClusterPath.parent(to));
     }
     try {
-      return OptionalRequest.attempt(() -> fs.clone(from, to, CopiedPermissions.MODE_MASK))
-          .isPresent();
+      fs.clone(from, to, CopiedPermissions.MODE_MASK);
+      return true;
     } catch (LimitExceeded tooManyExtents) {
       return false;
     }

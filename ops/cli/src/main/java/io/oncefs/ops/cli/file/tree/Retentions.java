@@ -7,7 +7,6 @@ import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.Retention;
 import io.oncefs.client.RetentionInfo;
 import io.oncefs.client.SavedProperties;
-import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import java.util.Optional;
 
 /**
@@ -33,9 +32,13 @@ record Retentions(OnceFs fs) {
     return find(() -> fs.retention(path));
   }
 
-  private static <T> Optional<T> find(OptionalRequest<Optional<T>> lookup) throws OnceFsException {
+  private interface Lookup<T> {
+    Optional<T> get() throws OnceFsException;
+  }
+
+  private static <T> Optional<T> find(Lookup<T> lookup) throws OnceFsException {
     try {
-      return OptionalRequest.attempt(lookup).flatMap(found -> found);
+      return lookup.get();
     } catch (PermissionDenied | NotFound unknown) {
       return Optional.empty();
     }

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.file.transfer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.FileRevisions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,22 @@ class AbandonedUploadsTest {
   }
 
   private static FileInfo file(String path, long modifiedMillis) {
-    return new FileInfo(path, false, 0, true, false, 0, 0, modifiedMillis, 3, 2, 1 << 20);
+    return new FileInfo(
+        path,
+        false,
+        0,
+        true,
+        false,
+        0,
+        0,
+        modifiedMillis,
+        3,
+        2,
+        1 << 20,
+        0,
+        0,
+        false,
+        false,
+        FileRevisions.NONE);
   }
 }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 @Timeout(60)
 class AppendReportTest {
   private static final CompletableFuture<AppendResult> COMMITTED =
-      CompletableFuture.completedFuture(new AppendResult(0, 1, 1, false));
+      CompletableFuture.completedFuture(new AppendResult(0, 1, 1, false, false));
 
   /** Returns the failure reported for appends without sequence numbers that had these outcomes. */
   private static CommandFailure failureAfter(List<CompletableFuture<AppendResult>> outcomes) {

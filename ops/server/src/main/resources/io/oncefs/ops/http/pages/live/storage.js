@@ -48,7 +48,7 @@ const quotasPanel = new Panel({
     const full = [names.level === 'bad' && `${names.text} names`, bytes.level === 'bad' && bytes.text].filter(Boolean);
     return full.length > 0 && {
       title: 'Quota full',
-      // The health reports full quotas itself, unless the leader is of an older version.
+      // The health reports full quotas itself.
       isCoveredBy: ({code, message}) => code.endsWith('QUOTA_FULL') && message.includes(`quota of ${quota.path} is`),
       message: `${quota.path} uses ${full.join(' and ')}`,
       fix: 'raise the quota, or delete files that are not locked; see oncefs quota set --help',
@@ -56,13 +56,7 @@ const quotasPanel = new Panel({
   },
 });
 
-// An older master lacks some routes.
-const getListIfServed = (name, query) => getList(name, query).catch(error => {
-  if (error.code !== 'NOT_FOUND') throw error;
-  return {items: []};
-});
-
-const getLocks = query => getListIfServed('locks', query);
+const getLocks = query => getList('locks', query);
 
 const locksPanel = new Panel({
   id: 'locks',
@@ -78,7 +72,7 @@ const locksPanel = new Panel({
 const retentionsPanel = new Panel({
   id: 'retentions',
   title: 'Retentions',
-  source: new Source(() => getListIfServed('retentions', {})),
+  source: new Source(() => getList('retentions', {})),
   command: 'oncefs retention ls',
   head: ['Path', 'Maximum age', 'Maximum size of a file', 'Emptied files'],
   row: each => [pathCell(each.path), numberCell(each.maxAgeMs || null, duration), sizeCell(each.maxBytes || null),

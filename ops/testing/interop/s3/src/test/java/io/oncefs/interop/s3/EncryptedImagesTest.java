@@ -285,7 +285,7 @@ class EncryptedImagesTest {
     for (String each : LOGS) {
       try (Appender writer = fs.appender(each).writer("ingest").open()) {
         assertEquals(
-            new AppendResult(6L * APPEND_BYTES, APPEND_BYTES, 7, true),
+            new AppendResult(6L * APPEND_BYTES, APPEND_BYTES, 7, true, false),
             writer.append(
                 7, Arrays.copyOfRange(contents.get(each), 6 * APPEND_BYTES, 7 * APPEND_BYTES)));
       }

@@ -124,7 +124,8 @@ class SeaweedTierTest {
       assertEquals(checksum, readWithTheLastRelease());
       try (Appender writer = fs.appender(LOG).writer("writer-0").open()) {
         assertEquals(
-            new AppendResult(oldOffset, RECORD_BYTES, 7, true), writer.append(7, record(0, 7)));
+            new AppendResult(oldOffset, RECORD_BYTES, 7, true, false),
+            writer.append(7, record(0, 7)));
       }
       surviveOutages();
       reportDamage();

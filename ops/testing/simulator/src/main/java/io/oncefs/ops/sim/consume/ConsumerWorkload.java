@@ -18,7 +18,6 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
@@ -40,7 +39,6 @@ import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.runtime.Clock;
@@ -115,7 +113,6 @@ public final class ConsumerWorkload extends SwitchableWorkload {
   private final Map<String, String> renames = new HashMap<>();
 
   private @Nullable Log pieces;
-  private boolean beganAtOldLevel;
   private boolean drained;
   private boolean steady;
 
@@ -293,7 +290,6 @@ public final class ConsumerWorkload extends SwitchableWorkload {
       logs.add(createLog(client, newName()));
     }
     pieces = createLog(client, "pieces");
-    beganAtOldLevel = !cluster.read(Counters::level).includes(FeatureLevel.V9);
     addCopiers(cluster);
   }
 
@@ -370,8 +366,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
             || excuseSwitchover(failure)
             || excuseRollback(failure)
             || failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
-            || failure.kind() == Failure.Kind.CORRUPT
-            || (failure.kind() == Failure.Kind.UPGRADE_REQUIRED && beganAtOldLevel);
+            || failure.kind() == Failure.Kind.CORRUPT;
     if (!expected) {
       run.anomaly("a consumer has failed: " + failure);
     }
@@ -473,12 +468,7 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
   @Override
   public void settle(SimClient client) {
-    // A lost disk can keep an upgrade from reaching the level that consumers need.
-    if (cluster.read(Counters::level).includes(FeatureLevel.V9)) {
-      drained = drain(source, client.session(), false);
-    } else {
-      requireRefusal(client);
-    }
+    drained = drain(source, client.session(), false);
     CopyCheck check = new CopyCheck(this, source, client.session(), run);
     check.files().forEach(each -> sealIfOpen(client, each));
     if (drained) {
@@ -493,24 +483,11 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
   /** Sends the trim of a process whose checkpoint a restore has lost, which faults rarely cause. */
   private void trimAfterLostCommit(SimClient client, FileStatus cursor) {
-    if (cluster.read(Counters::level).includes(FeatureLevel.V10)) {
-      long end = cursor.sealedLength();
-      if (change(client, id -> new FileChange.Trim(id, cursor.path(), end, Long.MAX_VALUE))
-              .firstOffset()
-          == end) {
-        run.anomaly("a trim after an unknown commit has removed the consumer's position");
-      }
-    }
-  }
-
-  private void requireRefusal(SimClient client) {
-    try {
-      attempt(source.open(client.session()));
-      run.anomaly("a consumer was opened below feature level 9");
-    } catch (OperationFailed refused) {
-      if (refused.failure().kind() != Failure.Kind.UPGRADE_REQUIRED) {
-        run.anomaly("a consumer below feature level 9 got " + refused.failure());
-      }
+    long end = cursor.sealedLength();
+    if (change(client, id -> new FileChange.Trim(id, cursor.path(), end, Long.MAX_VALUE))
+            .firstOffset()
+        == end) {
+      run.anomaly("a trim after an unknown commit has removed the consumer's position");
     }
   }
 
@@ -522,10 +499,11 @@ public final class ConsumerWorkload extends SwitchableWorkload {
 
   @Override
   public void check(SimClient client) {
-    checks().completeUnless(!drained, Excuse.CONSUMER_AT_OLD_LEVEL);
     if (!drained) {
+      run.anomaly("the consumer could not read its input to the end");
       return;
     }
+    checks().complete(Check.CONSUMER_OUTPUT);
     excuses.onSalvaged(LostAndFound.read(client, run));
     Set<String> copied = new CopyCheck(this, source, client.session(), run).run();
     logs.stream().filter(each -> each.deleted).forEach(each -> checkDeleted(each, copied));
@@ -564,12 +542,6 @@ public final class ConsumerWorkload extends SwitchableWorkload {
     SimClient client = promoted.client();
     Pipeline copy = source.onMirror(promoted.root());
     CopyCheck check = new CopyCheck(this, copy, client.session(), run);
-    // Copies have original ids only if both clusters had level 9 from the start.
-    if (beganAtOldLevel) {
-      checks().excuse(Excuse.MIRROR_AT_OLD_LEVEL);
-      check.checkOutputs();
-      return;
-    }
     promoted.setAside().stream()
         .filter(each -> each.contains(INPUT))
         .map(Losses::fileIn)

@@ -14,7 +14,6 @@ public enum Check {
   EDITED_APPEND("the outcome of an append to an edited file was compared with the model"),
   FEED_PAGE("a watcher continued from its cursor"),
   QUIET_USER("a request of the quiet user was not refused for overload"),
-  FIRST_LEVEL("a new cluster reached the level of its release within two attempts"),
   UPGRADE("the feature level was raised after an upgrade"),
   HEALTHY_ARCHIVE("an archive that was reported as healthy was read with the leader's key"),
   SALVAGE("a salvage completed the plain files, and their writers resumed"),

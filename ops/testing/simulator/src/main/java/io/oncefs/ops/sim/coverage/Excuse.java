@@ -58,15 +58,7 @@ public enum Excuse {
       "a small feed or a restore ended the cursor; a new listing must match the model"),
   WAITED_FOR_WRITER_TABLE(
       Check.QUIET_USER, 25, "an admitted append waited too long; no record may be lost or doubled"),
-  FIRST_LEVEL_DELAYED(
-      Check.FIRST_LEVEL,
-      10,
-      "a chunkserver seemed silent; the clocks must differ, and a later attempt must succeed"),
   UPGRADE_BLOCKED(Check.UPGRADE, 50, "the level cannot be raised; a disk must have been lost"),
-  SALVAGE_AT_OLD_LEVEL(
-      Check.SALVAGE,
-      25,
-      "the level is too low for a salvage; the files of the backup must be intact"),
   SALVAGE_ENDED_EARLY(
       Check.SALVAGE,
       50,
@@ -110,12 +102,6 @@ public enum Excuse {
       Check.REPEATED_RECORD,
       5,
       "a retention deleted the promoted copy; all its bytes must have expired before"),
-  CONSUMER_AT_OLD_LEVEL(
-      Check.CONSUMER_OUTPUT, 25, "the level is too low for consumers; opening one must be refused"),
-  MIRROR_AT_OLD_LEVEL(
-      Check.CONSUMER_FAILOVER,
-      65,
-      "the mirror began below level 9; the copied outputs must agree, without duplicates"),
   CURSOR_NOT_COPIED(
       Check.CONSUMER_FAILOVER,
       50,
@@ -205,10 +191,6 @@ public enum Excuse {
       Check.COPIED_KEY,
       15,
       "the target had bytes, a policy or another owner; the reply must announce the lost key"),
-  DELETED_AT_OLD_LEVEL(
-      Check.COPIED_KEY,
-      5,
-      "the file was deleted below level 10; its directory must have lost the key since"),
   ROTATION_ROLLED_BACK(
       Check.CURRENT_KEY, 5, "a restore took a rotation back; repeating that rotation must help"),
   READ_FROM_CACHE(

@@ -5,7 +5,6 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Candidate;
 import io.oncefs.master.model.command.Command;
@@ -38,7 +37,6 @@ import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionStatus;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Quota;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileProperties.Usage;
@@ -414,8 +412,7 @@ final class FileSystemModel {
     if (own != null
         && successor.retention == null
         && isAtLeast(own.maxAgeMillis(), inherited.maxAgeMillis())
-        && isAtLeast(own.maxBytes(), inherited.maxBytes())
-        && cluster.read(Counters::level).includes(FeatureLevel.V9)) {
+        && isAtLeast(own.maxBytes(), inherited.maxBytes())) {
       successor.retention = own;
     }
     remove(path);

@@ -7,7 +7,6 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.LostAndFound;
@@ -20,7 +19,6 @@ import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.ChangeLock;
 import io.oncefs.protocol.FileChange.ChangeLock.Action;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +38,7 @@ public final class LockWorkload extends SwitchableWorkload {
 
   static final FileOptions OPTIONS = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
 
-  /** Has a hold for the whole run, as soon as the feature level permits one. */
+  /** Has a hold for the whole run. */
   static final String HELD = "/locks/held";
 
   /** The directories whose locks change, the inner one first. */
@@ -79,10 +77,8 @@ public final class LockWorkload extends SwitchableWorkload {
     for (String each : List.of(HELD, AGED.get(0), FREE)) {
       change(client, id -> new MasterRequest.MakeDirectory(id, each, true));
     }
-    if (supportsLocks()) {
-      change(client, id -> new ChangeLock(id, HELD, Action.HOLD, 0));
-      change(client, id -> new ChangeLock(id, AGED.get(1), Action.SET, 3_000));
-    }
+    change(client, id -> new ChangeLock(id, HELD, Action.HOLD, 0));
+    change(client, id -> new ChangeLock(id, AGED.get(1), Action.SET, 3_000));
     SplittableRandom random = cluster.scheduler.random();
     if (jumpsClock && random.nextBoolean()) {
       List<? extends SimNode> nodes = random.nextInt(4) > 0 ? cluster.masters : cluster.servers;
@@ -90,10 +86,6 @@ public final class LockWorkload extends SwitchableWorkload {
       cluster.scheduler.after(
           random.nextLong(5 * SECOND), () -> node.advanceWallClock(YEAR_MILLIS));
     }
-  }
-
-  private boolean supportsLocks() {
-    return cluster.read(Counters::level).includes(FeatureLevel.V10);
   }
 
   @Override
@@ -163,16 +155,14 @@ public final class LockWorkload extends SwitchableWorkload {
 
   @Override
   public void deleteAll(SimClient client) {
-    if (supportsLocks()) {
-      for (String each : List.of(HELD, LostAndFound.PATH, AGED.get(0), AGED.get(1))) {
-        if (cluster.fileAt(each).isPresent()) {
-          change(client, id -> new ChangeLock(id, each, Action.RELEASE, 0));
-        }
+    for (String each : List.of(HELD, LostAndFound.PATH, AGED.get(0), AGED.get(1))) {
+      if (cluster.fileAt(each).isPresent()) {
+        change(client, id -> new ChangeLock(id, each, Action.RELEASE, 0));
       }
-      AGED.stream()
-          .filter(each -> cluster.fileAt(each).isPresent())
-          .forEach(each -> retire(client, each));
     }
+    AGED.stream()
+        .filter(each -> cluster.fileAt(each).isPresent())
+        .forEach(each -> retire(client, each));
     delete(client, root);
   }
 

@@ -5,6 +5,7 @@ import io.oncefs.client.mirror.MirrorSettings;
 import io.oncefs.client.mirror.SiteSwitch;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
+import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.model.row.MirrorRow;
 import io.oncefs.ops.sim.actor.Disruption;
 import io.oncefs.ops.sim.actor.SwitchableWorkload;
@@ -109,7 +110,7 @@ public final class LiveSwitchover extends Disruption {
   private boolean isFollowing() {
     MirrorRow row = target.tree().mirror();
     return row != null
-        && row.inherits()
+        && MirrorIndex.inherits(row)
         && target.tree().isIn(Phase.FOLLOWING)
         && row.stage() == SwitchStage.NONE;
   }

@@ -6,7 +6,6 @@ import io.oncefs.master.core.mirror.IncompleteCopies;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.MirrorIndex;
 import io.oncefs.master.core.namespace.MirrorTables;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.FilePath;
@@ -29,7 +28,6 @@ import io.oncefs.ops.sim.mirror.TreeHistory.Piece;
 import io.oncefs.ops.sim.mirror.TreeHistory.Version;
 import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionStatus;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.mirror.MirrorStatus.Phase;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,10 +56,7 @@ final class MirrorOracle {
    */
   private record Part(FileId file, long truncations, long offset, long end, boolean inside) {}
 
-  /**
-   * @param listsAborted whether the source's level let it name the aborted sequences before it
-   */
-  private record Commit(String name, long sequence, boolean listsAborted, List<Part> parts) {}
+  private record Commit(String name, long sequence, List<Part> parts) {}
 
   /** A copy as of the last entry at the target. */
   record Copy(FileRow row, CopyRow origin, long length) {}
@@ -214,7 +209,6 @@ final class MirrorOracle {
         new Commit(
             status.name(),
             status.sequence(),
-            sourceCluster.read(rows -> Counters.level(rows).compareTo(FeatureLevel.V9) >= 0),
             ranges.stream().filter(each -> each.length() > 0).map(this::partOf).toList()));
   }
 
@@ -446,7 +440,7 @@ final class MirrorOracle {
             commits.stream()
                 .filter(each -> each.name().equals(name) && each.sequence() >= sequence)
                 .findFirst()
-                .map(next -> next.sequence() > sequence && next.listsAborted())
+                .map(next -> next.sequence() > sequence)
                 .orElse(true))
         .distinct()
         .sorted()
@@ -455,10 +449,9 @@ final class MirrorOracle {
 
   /** Returns how the target's tree differs from the source's. */
   List<String> differences() {
-    boolean inherits = sourceCluster.read(Counters::level).includes(FeatureLevel.V9);
     return differences(
-        sourceCluster.read(rows -> source.describe(rows, inherits)),
-        targetCluster.read(rows -> target.describe(rows, inherits)));
+        sourceCluster.read(rows -> source.describe(rows)),
+        targetCluster.read(rows -> target.describe(rows)));
   }
 
   static List<String> differences(Map<String, String> expected, Map<String, String> actual) {

@@ -44,7 +44,7 @@ record SiteTree(SimCluster cluster, String root) {
     TreeHistory tree = new TreeHistory(cluster, root);
     return cluster.read(rows -> {
       tree.observe(rows, row -> 0);
-      Map<String, String> described = tree.describe(rows, true);
+      Map<String, String> described = tree.describe(rows);
       tree.entries.forEach((path, row) ->
           described.merge(
               path,

@@ -123,7 +123,7 @@ final class SwitchingSites {
         "the first copy",
         () ->
             sites.get(1).isIn(Phase.FOLLOWING)
-                    && Objects.requireNonNull(sites.get(1).mirror()).inherits()
+                    && MirrorIndex.inherits(Objects.requireNonNull(sites.get(1).mirror()))
                 ? List.of()
                 : List.of("it is incomplete"));
     processes.get(0).start(0);

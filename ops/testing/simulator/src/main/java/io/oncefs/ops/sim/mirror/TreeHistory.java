@@ -201,20 +201,16 @@ final class TreeHistory {
     return appends;
   }
 
-  /**
-   * Describes everything but the bytes of each entry that a complete mirror must have too.
-   *
-   * @param inherits whether that includes what needs feature level 9 on both sides
-   */
-  Map<String, String> describe(RowSource rows, boolean inherits) {
+  /** Describes everything but the bytes of each entry that a complete mirror must have too. */
+  Map<String, String> describe(RowSource rows) {
     Map<String, String> described = new TreeMap<>();
     entries.forEach((path, row) ->
         described.put(
             path,
-            stateOfCopy(rows, path, row, inherits)
+            stateOfCopy(rows, path, row)
                 + (row.directory()
                     ? " with " + new LockIndex(rows).own(row.id()).describe()
-                    : (inherits ? identity(rows, row) : "")
+                    : identity(rows, row)
                         + " from "
                         + row.edits().firstOffset()
                         + " to "
@@ -239,13 +235,13 @@ final class TreeHistory {
         + " truncations";
   }
 
-  private static String stateOfCopy(RowSource rows, String path, FileRow row, boolean inherits) {
+  private static String stateOfCopy(RowSource rows, String path, FileRow row) {
     EntryState own = EventRecorder.stateOf(rows, row);
     EntryState state =
         path.isEmpty() ? new PropertyIndex(rows).withInheritedRetention(row, own) : own;
     EntryState.Extras extras =
         (path.isEmpty() ? new PropertyIndex(rows).withInheritedPolicy(row, state) : state).extras();
-    if (!inherits || extras == null) {
+    if (extras == null) {
       return (rows.rows(NamespaceTables.SNAPSHOTS).get(row.id()) == null ? state : state.exempt())
           .with(null)
           .toString();

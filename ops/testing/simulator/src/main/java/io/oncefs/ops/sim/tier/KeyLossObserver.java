@@ -5,7 +5,6 @@ import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
-import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
@@ -16,7 +15,6 @@ import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
@@ -44,11 +42,6 @@ final class KeyLossObserver {
   /** The files that are known to have no bytes and no policy of their own. */
   private final Set<FileId> blank = new HashSet<>();
 
-  /**
-   * The entries that are in the trash since before feature level 10, which records their policies.
-   */
-  private final Set<FileId> deletedAtOldLevel = new HashSet<>();
-
   private long restore;
 
   KeyLossObserver(SimCluster cluster, ActorWorkload.Run run) {
@@ -57,12 +50,6 @@ final class KeyLossObserver {
   }
 
   void logged(Command command, Outcome outcome) {
-    if (!cluster.read(Counters::level).includes(FeatureLevel.V10)) {
-      cluster
-          .read(rows ->
-              Scans.values(rows.rows(NamespaceTables.TRASH).scan(null, null), Integer.MAX_VALUE))
-          .forEach(each -> deletedAtOldLevel.add(each.file()));
-    }
     if (command instanceof Command.OpenTail open) {
       blank.remove(open.file());
     } else if (outcome.result() instanceof Result.Transaction step) {
@@ -108,9 +95,6 @@ final class KeyLossObserver {
         withKey.add(target);
       }
     }
-    if (change instanceof MasterRequest.Undelete undelete) {
-      onUndeleted(rows, undelete.path(), result.status().file());
-    }
     blank.clear();
     pathsWithKey.clear();
     List<String> lost = new ArrayList<>();
@@ -122,27 +106,6 @@ final class KeyLossObserver {
     return lost.isEmpty() || announced
         ? List.of()
         : List.of(change + " has taken the key from " + lost + " unannounced");
-  }
-
-  private void onUndeleted(RowSource rows, String path, FileId file) {
-    boolean followsDirectory =
-        deletedAtOldLevel.remove(file)
-            && !pathsWithKey.contains(path.substring(0, path.lastIndexOf('/')));
-    if (withKey.contains(file)) {
-      run.checks().completeUnless(followsDirectory, Excuse.DELETED_AT_OLD_LEVEL);
-    }
-    if (followsDirectory) {
-      withKey.removeIf(each -> inheritsFromAbove(rows, each, file));
-    }
-  }
-
-  /** Returns whether an entry lies in a tree, and no policy within that tree applies to it. */
-  private static boolean inheritsFromAbove(RowSource rows, FileId entry, FileId top) {
-    FileTree tree = new FileTree(rows);
-    return tree.pathOf(entry) != null
-        && tree.lineage(tree.existing(entry)).stream()
-            .takeWhile(each -> rows.rows(NamespaceTables.POLICIES).get(each.id()) == null)
-            .anyMatch(each -> each.id().equals(top));
   }
 
   private static boolean isOwn(RowSource rows, FileId file, @Nullable User user) {

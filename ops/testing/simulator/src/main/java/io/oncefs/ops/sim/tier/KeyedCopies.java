@@ -5,7 +5,6 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.FileExtent;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.ImageStep;
@@ -17,7 +16,6 @@ import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.Tier;
@@ -57,8 +55,7 @@ final class KeyedCopies extends ActorWorkload {
     SNAPSHOT_RESTORE,
     TRASH_RESTORE,
     MOVE,
-    POLICY,
-    OLD_POLICY
+    POLICY
   }
 
   KeyedCopies(SimCluster cluster, Run run, String tier) {
@@ -112,15 +109,8 @@ final class KeyedCopies extends ActorWorkload {
   private void step(SimClient client, ChunkId chunk) {
     String from = Objects.requireNonNull(holders.get(chunk));
     Step step = Step.values()[random.nextInt(Step.values().length)];
-    boolean stays = step == Step.POLICY || step == Step.OLD_POLICY;
-    // A restore can take an upgraded cluster back to level 9, where a copy needs a place with a
-    // key.
-    boolean needsKey =
-        !stays && step != Step.MOVE && !cluster.read(Counters::level).includes(FeatureLevel.V10);
-    if (needsKey) {
-      requireRefusedClone(client, fileIn(from));
-    }
-    String to = stays ? from : newDirectory(client, needsKey ? withKey() : anyPolicy());
+    boolean stays = step == Step.POLICY;
+    String to = stays ? from : newDirectory(client, anyPolicy());
     String source = fileIn(from);
     String target = fileIn(to);
     holders.put(chunk, to);
@@ -143,36 +133,9 @@ final class KeyedCopies extends ActorWorkload {
         Policy policy = anyPolicy();
         mayAnnounce(client, chunk, id -> new FileChange.SetPolicy(id, from, policy));
       }
-      case OLD_POLICY -> {
-        if (run.await(
-            client
-                .session()
-                .change(
-                    id -> new FileChange.SetPolicy(id, source, new Policy(tier, 0), false),
-                    MasterReply.Status.class)
-                .handle((reply, failed) -> failed == null),
-            "an old client's policy")) {
-          run.anomaly(
-              "an old client has set a policy without a key on "
-                  + source
-                  + ", which must stay encrypted");
-        }
-      }
     }
     if (!stays) {
       delete(client, from);
-    }
-  }
-
-  private void requireRefusedClone(SimClient client, String source) {
-    String target = fileIn(newDirectory(client, new Policy(tier, 0)));
-    if (run.await(
-        client
-            .session()
-            .change(id -> new FileChange.Clone(id, target, source), MasterReply.Status.class)
-            .handle((reply, failed) -> failed == null),
-        "a clone at level 9")) {
-      run.anomaly(source + " was cloned to a place without a key at level 9");
     }
   }
 

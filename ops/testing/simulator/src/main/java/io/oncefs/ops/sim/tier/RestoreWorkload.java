@@ -1,7 +1,6 @@
 package io.oncefs.ops.sim.tier;
 
 import io.oncefs.common.FileId;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimArchive;
@@ -18,7 +17,6 @@ import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TierChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.tier.ImageId;
 import java.util.Arrays;
@@ -125,19 +123,13 @@ public final class RestoreWorkload extends ActorWorkload {
     moveFor(client, 4 * SECOND);
     grow(client, LOST_FILE);
     lateFile = write(client, LATE_FILE, lateContent);
-    // A lost disk may have kept an upgrade from reaching the level of the confirmation.
-    boolean canConfirm = cluster.read(Counters::level).includes(FeatureLevel.V9);
     noteModels();
-    if (canConfirm) {
-      salvage.create(client, tiers);
-    }
-    SimArchive archive = canConfirm ? cluster.archive : null;
+    salvage.create(client, tiers);
+    SimArchive archive = cluster.archive;
     if (archive != null) {
       awaitArchive(archive);
     }
-    if (canConfirm) {
-      salvage.begin();
-    }
+    salvage.begin();
     if (strands) {
       stranded.setUp(client);
     }
@@ -145,8 +137,8 @@ public final class RestoreWorkload extends ActorWorkload {
     if (archive != null) {
       archive.setDown(true);
     }
-    boolean discards = canConfirm && random.nextBoolean();
-    boolean replacesOriginal = !canConfirm || random.nextInt(4) == 0;
+    boolean discards = random.nextBoolean();
+    boolean replacesOriginal = random.nextInt(4) == 0;
     TierWorkload lateTier =
         random.nextInt(3) == 0 && !strands && tiers != null && !tiers.buckets().isEmpty()
             ? tiers
@@ -184,14 +176,10 @@ public final class RestoreWorkload extends ActorWorkload {
     if (archive != null && !replacesOriginal && !archive.names().equals(archived)) {
       run.anomaly("the archive was changed before the restore was confirmed");
     }
-    if (canConfirm) {
-      confirm(client, false);
-      salvage.awaitSalvage(client);
-      run.await(early, "an append during the salvage");
-      salvage.verify(client, archive != null);
-    } else {
-      checks().excuse(Excuse.SALVAGE_AT_OLD_LEVEL);
-    }
+    confirm(client, false);
+    salvage.awaitSalvage(client);
+    run.await(early, "an append during the salvage");
+    salvage.verify(client, archive != null);
     if (discards) {
       confirm(client, true);
       hitIf(true, CoverageProbe.RESTORE_DISCARDED);
@@ -332,7 +320,7 @@ public final class RestoreWorkload extends ActorWorkload {
       lateTier.setPolicy(
           client, random.nextBoolean() ? LATE_FILE : "/", lateTier.policy(LATE_TIER, 0));
       run.stepFor(random.nextLong(16 * SECOND), "chunks to move to the new tier");
-      if (lateContent.length % 3 == 0 && cluster.read(Counters::level).includes(FeatureLevel.V10)) {
+      if (lateContent.length % 3 == 0) {
         // The simulated store has the same objects at every endpoint.
         lateEndpoint = "http://moved";
         lateTier.define(client, LATE_TIER, lateEndpoint, LATE_TIER + "/");
@@ -365,7 +353,7 @@ public final class RestoreWorkload extends ActorWorkload {
     moveFor(client, 6 * SECOND);
     cluster.bucket.setFaults(Set.of(), 0);
     if (lateTier != null) {
-      if (cluster.read(Counters::level).includes(FeatureLevel.V9) && random.nextBoolean()) {
+      if (random.nextBoolean()) {
         salvage.stopWaiting();
       }
       run.stepFor(25 * SECOND, "the restored tails to be sealed");

@@ -4,7 +4,6 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.Stripe;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.servers.Registry;
@@ -18,7 +17,6 @@ import io.oncefs.ops.sim.cluster.SimBucket;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.protocol.ImageLocation;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
@@ -86,7 +84,6 @@ public final class TierCheck {
       }
       ImageRow stored = tiers.image(row.id());
       if (stored != null
-          && Counters.level(rows).includes(FeatureLevel.V9)
           && !(stored.encoding().known() && goals.isMet(goals.goalOf(row), stored))) {
         pending.add(image + " should be stored as " + goals.goalOf(row));
       }

@@ -3,7 +3,6 @@ package io.oncefs.ops.sim.tier;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
@@ -19,7 +18,6 @@ import io.oncefs.ops.sim.coverage.Feature;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.TierChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.Tier;
@@ -119,7 +117,7 @@ public final class TierWorkload extends ActorWorkload {
     }
     cluster.bucket.setCredentials(buckets());
     tiers.forEach(each -> define(client, each));
-    encodes = cluster.read(Counters::level).includes(FeatureLevel.V9) && random.nextInt(3) > 0;
+    encodes = random.nextInt(3) > 0;
     if (encodes) {
       keys.createKeys(client);
     }
@@ -266,7 +264,7 @@ public final class TierWorkload extends ActorWorkload {
       }
     }
     if (encodes && !lacksServers(new Policy(tier, 0))) {
-      if (withLocks && cluster.read(Counters::level).includes(FeatureLevel.V10)) {
+      if (withLocks) {
         keys.destroyLockedKey(client, tier);
       }
       keys.repeatLostRotations(client);

@@ -5,7 +5,6 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
@@ -26,13 +25,12 @@ import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileStatus;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Starts a cluster at an old version and upgrades its servers in a random order. Meanwhile clients
- * call operations of every feature level, and try to raise the level. No entry may be logged that
- * one of the installed versions cannot apply.
+ * Starts a cluster with the previous release, and upgrades its servers in a random order. Meanwhile
+ * clients make changes, and try to raise the level. It must not be raised while a server has the
+ * previous release, and nothing else may be logged before the floor is reached.
  */
 public final class UpgradeWorkload extends ActorWorkload {
   private static final String DIRECTORY = "/upgrade";
@@ -42,60 +40,32 @@ public final class UpgradeWorkload extends ActorWorkload {
   /** A master with a fast clock often takes a chunkserver with a slow one for silent. */
   private static final int RAISES_MAX = 30;
 
-  /** The newest level of each release. */
-  private static final List<FeatureLevel> RELEASED =
-      List.of(FeatureLevel.V1, FeatureLevel.V3, FeatureLevel.V8, FeatureLevel.V9, FeatureLevel.V10);
-
   private final SimVersions versions;
-  private final FeatureLevel old;
+  private boolean atFloor;
 
-  /**
-   * Installs the old versions, so the cluster must not have started.
-   *
-   * @param fromAnyRelease whether they may be of any release; otherwise the seed chooses between
-   *     the versions 0.2.0 to 0.4.0
-   */
-  public UpgradeWorkload(
-      SimCluster cluster,
-      Run run,
-      int attempts,
-      Set<Fault> faults,
-      boolean fromAnyRelease,
-      long seed) {
+  /** Installs the previous release, so the cluster must not have started. */
+  public UpgradeWorkload(SimCluster cluster, Run run, int attempts, Set<Fault> faults) {
     super(cluster, run, attempts);
     this.versions = cluster.network.versions;
-    this.old =
-        fromAnyRelease
-            ? RELEASED.get(cluster.scheduler.random().nextInt(RELEASED.size()))
-            : recentLevel(seed);
-    cluster.masters.forEach(each -> versions.installOld(each.address, old));
+
+    cluster.masters.forEach(each -> versions.installPrevious(each.address));
     // The masters rightly ignore a store that has left or has not registered yet.
     if (!faults.contains(Fault.LOSE_DISK) && !faults.contains(Fault.ASSIGN_DUTY)) {
-      cluster.servers.forEach(each -> versions.installOld(each.address, old));
+      cluster.servers.forEach(each -> versions.installPrevious(each.address));
     }
     observe((command, outcome) -> requireSupport(command));
   }
 
-  /** A generator of its own leaves the other draws of the seed as they are. */
-  private static FeatureLevel recentLevel(long seed) {
-    SplittableRandom random = new SplittableRandom(Long.reverse(seed));
-    FeatureLevel earlier = random.nextBoolean() ? FeatureLevel.V8 : FeatureLevel.V9;
-    return random.nextInt(3) == 0 ? FeatureLevel.V10 : earlier;
-  }
-
   private void requireSupport(Command command) {
-    FeatureLevel needed = FeatureLevel.V1;
-    if (command instanceof Command.Change change) {
-      needed = change.level();
-    } else if (command instanceof Command.RaiseFeatureLevel raise) {
-      needed = raise.level();
-    } else if (command instanceof Command.IndexChunks) {
-      needed = FeatureLevel.V11;
-    }
-    for (SimNode each : needed.isAutomatic() ? cluster.masters : cluster.allNodes()) {
-      if (!versions.supportedAt(each.address).includes(needed)) {
-        run.anomaly(command + " was logged, which " + each + " does not support");
+    if (command instanceof Command.RaiseFeatureLevel raise) {
+      atFloor |= raise.level().includes(FeatureLevel.FLOOR);
+      for (SimNode each : cluster.allNodes()) {
+        if (!versions.supportedAt(each.address).includes(raise.level())) {
+          run.anomaly(command + " was logged, which " + each + " does not support");
+        }
       }
+    } else if (!atFloor) {
+      run.anomaly(command + " was logged below the lowest feature level that is served");
     }
   }
 
@@ -103,35 +73,6 @@ public final class UpgradeWorkload extends ActorWorkload {
   public void setUp(SimClient client) {
     change(client, id -> new MasterRequest.CreateFile(id, FILE, FileOptions.DEFAULT, true, true));
     run.await(client.session().pause(3 * SECOND), "every chunkserver to register");
-    if (!old.isAutomatic()) {
-      // A new cluster of that release begins at its newest level.
-      raiseToFirstLevel(client);
-    }
-  }
-
-  private void raiseToFirstLevel(SimClient client) {
-    boolean raised = tryToRaiseToOld(client);
-    if (!raised) {
-      run.await(client.session().pause(3 * SECOND), "a late chunkserver's first heartbeat");
-      raised = tryToRaiseToOld(client);
-    }
-    checks().completeUnless(!raised, Excuse.FIRST_LEVEL_DELAYED);
-    for (int tries = cluster.clocksDiffer ? RAISES_MAX : 0; !raised && tries > 0; tries--) {
-      run.stepFor(cluster.scheduler.random().nextLong(SECOND), "heartbeats");
-      raised = tryToRaiseToOld(client);
-    }
-    if (!raised) {
-      run.anomaly("a new cluster cannot be raised to level " + old.number());
-    }
-  }
-
-  private boolean tryToRaiseToOld(SimClient client) {
-    return run.await(
-        client
-            .session()
-            .ask(new MasterRequest.RaiseFeatureLevel(old), MasterReply.Noted.class)
-            .handle((done, refused) -> refused == null),
-        "the first level");
   }
 
   @Override
@@ -201,7 +142,7 @@ public final class UpgradeWorkload extends ActorWorkload {
         new MasterRequest.RaiseFeatureLevel(FeatureLevel.LATEST), MasterReply.Noted.class);
   }
 
-  /** Finishes the upgrade, before the final checks need operations of later levels. */
+  /** Finishes the upgrade. */
   public void finish() {
     SimClient client = cluster.addClient(() -> {});
     client.start();
@@ -225,13 +166,10 @@ public final class UpgradeWorkload extends ActorWorkload {
   @Override
   public void settle(SimClient client) {
     seal(client, FILE);
-    // The level is lower only if the upgrade was excused.
-    if (cluster.read(Counters::level).includes(FeatureLevel.V4)) {
-      requireStableModificationTime(client);
-    }
+    requireStableModificationTime(client);
   }
 
-  /** At level 4, a copy seals the tail of its source and leaves the source's time alone. */
+  /** A copy seals the tail of its source and leaves the source's time alone. */
   private void requireStableModificationTime(SimClient client) {
     ClusterSession session = client.session();
     FileId file = stat(session).file();

@@ -30,14 +30,12 @@ class CheckCountsTest {
 
   @Test
   void aCheckThatIsNearlyAlwaysExcusedFailsAlthoughEachExcuseIsWithinItsBound() {
-    addRuns(1, false, Excuse.INPUT_SET_ASIDE);
-    addRuns(20, true, Excuse.INPUT_SET_ASIDE);
-    addRuns(20, true, Excuse.CURSOR_NOT_COPIED);
-    addRuns(59, true, Excuse.MIRROR_AT_OLD_LEVEL);
+    addRuns(1, false, Excuse.PART_LEFT_TREE);
+    addRuns(75, true, Excuse.PART_EDITED);
+    addRuns(24, true, Excuse.PART_LEFT_TREE);
 
     assertEquals(
-        List.of("consumer-failover, in 99 of 100 cases; the bound is 80%"),
-        campaign.exceededBounds());
+        List.of("mirrored-part, in 99 of 100 cases; the bound is 80%"), campaign.exceededBounds());
   }
 
   @Test

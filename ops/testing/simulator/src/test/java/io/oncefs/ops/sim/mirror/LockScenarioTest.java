@@ -2,8 +2,6 @@ package io.oncefs.ops.sim.mirror;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Failure.Kind;
 import io.oncefs.client.mirror.MirrorProcess;
@@ -16,7 +14,6 @@ import io.oncefs.protocol.FileChange.ChangeLock.Action;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileStatus;
@@ -35,12 +32,12 @@ class LockScenarioTest {
   private static final MirrorSettings LOGS = new MirrorSettings(ROOT, ROOT, 0, false);
 
   private final SimScheduler scheduler = new SimScheduler(1);
-  private final Site east = new Site(scheduler, 1, FeatureLevel.LATEST);
+  private final Site east = new Site(scheduler, 1);
 
-  private Site west(FeatureLevel level) {
+  private Site west() {
     east.create(LOG);
     append("both");
-    return new Site(scheduler, 2, level);
+    return new Site(scheduler, 2);
   }
 
   private void append(String text) {
@@ -73,7 +70,7 @@ class LockScenarioTest {
 
   @Test
   void theCopyGetsTheLocksFromAboveItsSourceAndLosesThemAgain() {
-    Site west = west(FeatureLevel.LATEST);
+    Site west = west();
     west.follow(east, ROOT, false);
     east.await(lock(east, "/top", Action.SET, 60_000));
     east.await(lock(east, "/top", Action.FIX, 60_000));
@@ -89,7 +86,7 @@ class LockScenarioTest {
 
   @Test
   void theTargetCannotLockAMirror() {
-    Site west = west(FeatureLevel.LATEST);
+    Site west = west();
     west.await(lock(west, "/", Action.HOLD, 0));
     assertEquals(
         Kind.READ_ONLY,
@@ -109,26 +106,8 @@ class LockScenarioTest {
   }
 
   @Test
-  void anOlderTargetGetsTheFilesButCannotTakeOver() {
-    Site west = west(FeatureLevel.V9);
-    assertEquals(Kind.UPGRADE_REQUIRED, west.failureOf(lock(west, "/", Action.HOLD, 0)));
-    west.follow(east, ROOT, false);
-    east.await(lock(east, ROOT, Action.HOLD, 0));
-    assertNotNull(west.failureOf(command(east, west).switchover(5 * Site.SECOND, line -> {})));
-    append("more");
-    west.pause(10);
-    assertEquals("bothmore", new SiteTree(west.cluster, ROOT).read("/a"));
-    assertTrue(west.status(ROOT).problem().contains("without their locks"));
-    west.await(
-        west.session()
-            .ask(new MasterRequest.RaiseFeatureLevel(FeatureLevel.V10), MasterReply.Noted.class));
-    west.awaitFollowing(ROOT);
-    assertEquals(List.of(ROOT + ": on hold"), locks(west, LOG));
-  }
-
-  @Test
   void anOlderCommandCannotSwitchALockedTreeOver() {
-    Site west = west(FeatureLevel.LATEST);
+    Site west = west();
     west.follow(east, ROOT, false);
     east.await(lock(east, "/top", Action.HOLD, 0));
     MirrorStatus.Details mirror = west.status(ROOT).details();
@@ -142,7 +121,7 @@ class LockScenarioTest {
 
   @Test
   void divergedDataStaysWholeUnderALockThatTheNewSourceLacks() {
-    Site west = west(FeatureLevel.LATEST);
+    Site west = west();
     west.follow(east, ROOT, false);
     west.await(west.promote(ROOT));
     east.await(lock(east, ROOT, Action.SET, 60_000));

@@ -19,7 +19,6 @@ import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.NewPart;
 import io.oncefs.protocol.TransactionStatus.State;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.FeedListing;
 import io.oncefs.protocol.feed.FeedPosition;
@@ -36,8 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Mirrors between simulated clusters, in the cases that random runs do not have. */
 class MirrorScenarioTest {
@@ -47,7 +44,7 @@ class MirrorScenarioTest {
   private final SimScheduler scheduler = new SimScheduler(1);
 
   private Site site(int number) {
-    return new Site(scheduler, number, FeatureLevel.LATEST);
+    return new Site(scheduler, number);
   }
 
   /** The failed session's poll of the source's feed still returns. */
@@ -75,11 +72,10 @@ class MirrorScenarioTest {
     assertTrue(lines.get(lines.size() - 1).startsWith("retrying: target"), lines::toString);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V8", "V9"})
-  void theCopyOfASnapshotThatAnEarlierVersionMadeIsExempted(FeatureLevel level) {
-    Site east = new Site(scheduler, 1, level);
-    Site west = new Site(scheduler, 2, level);
+  @Test
+  void theCopyOfASnapshotThatAnEarlierVersionMadeIsExempted() {
+    Site east = new Site(scheduler, 1);
+    Site west = new Site(scheduler, 2);
     east.create("/logs/app/log");
     east.await(east.writer("/logs/app/log").append(RECORD));
     east.change(id -> new FileChange.CreateSnapshot(id, "/logs/monday", "/logs/app"));
@@ -227,11 +223,13 @@ class MirrorScenarioTest {
     assertTrue(west.await(west.stat("/logs/new")).directory());
     assertEquals(Kind.UNAVAILABLE, west.failureOf(west.list("/logs/new")));
     assertEquals(Kind.UNAVAILABLE, west.failureOf(west.stat("/logs/new/a")));
-    assertEquals(
-        Kind.UNAVAILABLE,
+    // The outcome of a change is unknown to its client if the deadline ends an attempt.
+    Kind refused =
         west.failureOf(
             Script.change(
-                west.session(), id -> new FileChange.CreateSnapshot(id, "/snapshot", "/logs"))));
+                west.session(), id -> new FileChange.CreateSnapshot(id, "/snapshot", "/logs")));
+    assertTrue(refused == Kind.UNAVAILABLE || refused == Kind.DEADLINE_EXCEEDED, refused::name);
+    assertEquals(Kind.NOT_FOUND, west.failureOf(west.stat("/snapshot")));
 
     first.close();
     west.follow(east, "/logs", false);
@@ -338,8 +336,8 @@ class MirrorScenarioTest {
   }
 
   /** Returns the old source after a failover that has lost the name "lost". */
-  private Site failedOver(Site west, FeatureLevel level) {
-    Site east = new Site(scheduler, 1, level);
+  private Site failedOver(Site west) {
+    Site east = new Site(scheduler, 1);
     FileId file = east.create("/logs/a");
     east.commit("job", 1, 1, file);
     west.follow(east, "/logs", false);
@@ -352,7 +350,7 @@ class MirrorScenarioTest {
   @Test
   void aFailbackForgetsWhatOnlyTheOldSourceKnew() {
     Site west = site(2);
-    Site east = failedOver(west, FeatureLevel.V9);
+    Site east = failedOver(west);
     east.commit("deleted", 1, 1, east.create("/logs/gone"));
     east.await(
         east.session()
@@ -387,16 +385,5 @@ class MirrorScenarioTest {
     assertEquals(
         List.of(),
         east.warnings.stream().filter(each -> each.contains("transaction names")).toList());
-  }
-
-  @Test
-  void aFailbackBelowLevel9NamesWhatItCannotForget() {
-    Site west = site(2);
-    Site east = failedOver(west, FeatureLevel.V8);
-    east.rename("/logs", "/logs.old");
-    east.follow(west, "/logs", true);
-    assertEquals(1, east.lastSequence("lost"));
-    assertTrue(
-        east.warnings.get(0).contains("on the target: lost, unrelated;"), east.warnings::toString);
   }
 }

@@ -15,7 +15,6 @@ import io.oncefs.common.WriterId;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.runtime.sim.SimHost;
@@ -33,8 +32,8 @@ class RefusalScenarioTest {
   private static final Slice RECORD = Slice.of(new byte[] {'r'});
 
   private final SimScheduler scheduler = new SimScheduler(1);
-  private final Site east = new Site(scheduler, 1, FeatureLevel.LATEST);
-  private final Site west = new Site(scheduler, 2, FeatureLevel.LATEST);
+  private final Site east = new Site(scheduler, 1);
+  private final Site west = new Site(scheduler, 2);
   private final FileId file = east.create("/logs/a");
   private final CompletableFuture<Void> switched = new CompletableFuture<>();
   private boolean sent;

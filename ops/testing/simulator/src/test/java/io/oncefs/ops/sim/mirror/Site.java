@@ -12,7 +12,6 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.protocol.MasterReply;
@@ -22,7 +21,6 @@ import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.SmallPart;
 import io.oncefs.protocol.TransactionStatus;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.mirror.MirrorStatus;
@@ -55,20 +53,13 @@ final class Site {
 
   private final SimClient client;
 
-  Site(SimScheduler scheduler, int number, FeatureLevel level) {
+  Site(SimScheduler scheduler, int number) {
     cluster = new SimCluster(scheduler, number, 3, 3, Set.of(), FAIL);
     client = cluster.addClient(() -> {});
-    // A new cluster goes to the newest level, unless its leader finds an old master.
-    cluster.masterAddresses.forEach(
-        each -> cluster.network.versions.installOld(each, FeatureLevel.V3));
     cluster.start();
     client.start();
     pause(3);
     create("/first");
-    cluster.masterAddresses.forEach(cluster.network.versions::upgrade);
-    pause(3);
-    await(session().ask(new MasterRequest.RaiseFeatureLevel(level), MasterReply.Noted.class));
-    assertEquals(level, cluster.read(Counters::level));
   }
 
   ClusterSession session() {

@@ -25,7 +25,6 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.TierChange;
 import io.oncefs.protocol.TransactionChange;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.EntryState;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties;
@@ -60,8 +59,8 @@ class SwitchScenarioTest {
   private static final MirrorSettings SLOW = new MirrorSettings("/logs", "/logs", 1_000, false);
 
   private final SimScheduler scheduler = new SimScheduler(1);
-  private final Site east = new Site(scheduler, 1, FeatureLevel.LATEST);
-  private final Site west = new Site(scheduler, 2, FeatureLevel.LATEST);
+  private final Site east = new Site(scheduler, 1);
+  private final Site west = new Site(scheduler, 2);
 
   private SiteSwitch command(Site source, Site target, MirrorSettings settings) {
     return new SiteSwitch(
@@ -116,10 +115,9 @@ class SwitchScenarioTest {
     assertEquals("x".repeat(30_000), read(west, "/logs/report"));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"V9", "V10"})
-  void aFileThatWasBeingCopiedAtAFailoverIsFrozenByTheNextSwitchover(FeatureLevel level) {
-    Site site = new Site(scheduler, 3, level);
+  @Test
+  void aFileThatWasBeingCopiedAtAFailoverIsFrozenByTheNextSwitchover() {
+    Site site = new Site(scheduler, 3);
     append(east, "/logs/a", "old");
     site.follow(east, "/logs", false);
     site.await(site.promote("/logs"));
@@ -329,26 +327,24 @@ class SwitchScenarioTest {
   }
 
   @Test
-  void aMirrorFromLevel8CanSwitchOnceBothLevelsAreRaised() {
-    Site north = new Site(scheduler, 3, FeatureLevel.V8);
-    Site south = new Site(scheduler, 4, FeatureLevel.V8);
-    append(north, "/logs/app/a", "one");
-    north.change(id -> new FileChange.CreateSnapshot(id, "/logs/monday", "/logs/app"));
-    south.follow(north, "/logs", false);
+  void aMirrorOfAnEarlyVersionCanSwitchOnceThisVersionHasRunIt() {
+    append(east, "/logs/app/a", "one");
+    east.change(id -> new FileChange.CreateSnapshot(id, "/logs/monday", "/logs/app"));
+    west.follow(east, "/logs", false).close();
+    west.pause(11);
+    MirrorStep attach =
+        new MirrorStep.Attach(1, "/logs", west.status("/logs").progress().position(), false, null);
+    west.change(id -> new MirrorChange(id, "/logs", 1, List.of(attach)));
     assertEquals(
         Kind.UPGRADE_REQUIRED,
-        south.failureOf(command(north, south, LOGS).switchover(SECOND, line -> {})));
+        west.failureOf(command(east, west, LOGS).switchover(SECOND, line -> {})));
 
-    for (Site each : List.of(south, north)) {
-      each.await(
-          each.session()
-              .ask(new MasterRequest.RaiseFeatureLevel(FeatureLevel.V9), MasterReply.Noted.class));
-      each.pause(25);
-    }
-    south.await(command(north, south, LOGS).switchover(30 * SECOND, line -> {}));
+    west.pause(11);
+    west.follow(east, "/logs", false);
+    west.await(command(east, west, LOGS).switchover(30 * SECOND, line -> {}));
     assertEquals(
-        new SiteTree(north.cluster, "/logs").describe(),
-        new SiteTree(south.cluster, "/logs").describe());
+        new SiteTree(east.cluster, "/logs").describe(),
+        new SiteTree(west.cluster, "/logs").describe());
   }
 
   @Test
@@ -455,14 +451,5 @@ class SwitchScenarioTest {
     String warning = west.status("/logs").details().warning();
     assertTrue(
         warning.contains("lacks the key pii, which the source's policy for /logs/secret"), warning);
-  }
-
-  @Test
-  void theProcessWarnsIfTheTargetIsTooOldForKeys() {
-    encrypt("/logs/secret");
-    Site old = new Site(scheduler, 3, FeatureLevel.V8);
-    old.follow(east, "/logs", false);
-    assertLinesMatch(
-        List.of("the source encrypts /logs/secret with the key pii, .*"), old.warnings);
   }
 }

@@ -225,7 +225,7 @@ final class ChunkMove {
         List.of(ImageStep.of(Kind.BEGIN, tier.name(), new ImageId(row.id(), 0))),
         applied -> {
           ImageRow upload = context.read(rows -> new TierIndex(rows).upload(row.id()));
-          if (!applied || upload == null || !upload.tier().equals(tier.name()) ) {
+          if (!applied || upload == null || !upload.tier().equals(tier.name()) || hasMoved(tier)) {
             done.run();
           } else if (code == null) {
             upload(
@@ -238,6 +238,14 @@ final class ChunkMove {
         });
   }
 
+  /**
+   * Whether a move was logged since this definition was read. An upload to the old location would
+   * have a higher number than the move, so a restore would look for the tier there.
+   */
+  private boolean hasMoved(Tier tier) {
+    TierRow current = context.read(rows -> new TierIndex(rows).tier(tier.name()));
+    return current == null || !current.tier().hasLocationOf(tier);
+  }
 
   private void upload(UploadImage task, ServerRow source) {
     context.run(

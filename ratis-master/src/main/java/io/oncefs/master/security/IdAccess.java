@@ -2,10 +2,12 @@ package io.oncefs.master.security;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.RecentlyUsed;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.row.ChunkRow;
@@ -14,29 +16,40 @@ import io.oncefs.protocol.IdReferences;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.security.FileHandle;
 import io.oncefs.protocol.security.TokenKey;
 import io.oncefs.protocol.security.User;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a user may name a file by its id, and issues the {@link FileHandle}s that prove
  * it. Ids are consecutive, so without this check they would lead past a directory that cannot be
- * listed, and into the trash. The file's permissions are checked elsewhere.
+ * listed, and into the trash. The file's permissions are checked elsewhere. Thread-safe.
  *
  * <p>A user may name what it has found by its path, what it owns, and what it could find by listing
  * directories from one of those or from the root. Listings do not count for a deleted file.
  */
 final class IdAccess {
+  private static final int LOOKUPS_MAX = 100_000;
 
-  private IdAccess() {}
+  private record Lookup(String user, FileId file) {}
+
+  /** Clients of version 0.1.0 present no handles, so a master remembers those that it issued. */
+  private final Map<Lookup, Boolean> lookups = RecentlyUsed.map(LOOKUPS_MAX);
 
   /** Returns the reason why the user may not name the files of a request; null if it may. */
-  static @Nullable Failed refusal(
+  @Nullable Failed refusal(
       RowSource rows, User user, List<FileHandle> handles, MasterRequest request) {
+    // At a lower level, the file may have been opened through a master that issues no handles.
+    if (!Counters.level(rows).includes(FeatureLevel.V4)) {
+      return null;
+    }
     PermissionIndex index = new PermissionIndex(rows);
     Set<FileId> proven = new HashSet<>();
     for (FileHandle each : handles) {
@@ -44,9 +57,11 @@ final class IdAccess {
         proven.add(each.file());
       }
     }
+    Predicate<FileId> found =
+        id -> proven.contains(id) || lookups.get(new Lookup(user.name(), id)) != null;
     for (FileId file : namedBy(rows, request)) {
-      FileRow row = proven.contains(file) ? null : index.tree().row(file);
-      if (row != null && !index.canFind(user, row, proven::contains)) {
+      FileRow row = found.test(file) ? null : index.tree().row(file);
+      if (row != null && !index.canFind(user, row, found)) {
         return new Failed(
             Failed.Code.PERMISSION_DENIED,
             "permission denied: "
@@ -91,8 +106,7 @@ final class IdAccess {
   }
 
   /** Returns the handle that goes with the reply to a permitted request; null if there is none. */
-  static @Nullable FileHandle issue(
-      RowSource rows, User user, MasterRequest request, MasterReply reply) {
+  @Nullable FileHandle issue(RowSource rows, User user, MasterRequest request, MasterReply reply) {
     FileTree tree = new FileTree(rows);
     if (reply instanceof MasterReply.Status one) {
       return issue(rows, user, one.status().file(), one.status().path());
@@ -105,7 +119,8 @@ final class IdAccess {
     return named.size() == 1 ? issue(rows, user, named.get(0), tree.pathOf(named.get(0))) : null;
   }
 
-  private static FileHandle issue(RowSource rows, User user, FileId file, @Nullable String path) {
+  private FileHandle issue(RowSource rows, User user, FileId file, @Nullable String path) {
+    lookups.put(new Lookup(user.name(), file), true);
     List<TokenKey> keys = TokenTables.keys(rows);
     return FileHandle.of(
         file, path, user.name(), keys.isEmpty() ? null : keys.get(keys.size() - 1));

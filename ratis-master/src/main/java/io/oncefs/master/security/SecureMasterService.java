@@ -71,6 +71,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
   private final TableViews views;
   private final Audit audit;
   private final GrantIssuer grants;
+  private final IdAccess ids = new IdAccess();
   private final @Nullable JwtVerifier jwts;
   private final EventLoop loop;
   private final AtomicBoolean rotating = new AtomicBoolean();
@@ -193,7 +194,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
             || user.superuser()
             || (IdReferences.chunk(request) == null && IdReferences.files(request).isEmpty())
         ? null
-        : views.read(rows -> IdAccess.refusal(rows, user, caller.handles(), request));
+        : views.read(rows -> ids.refusal(rows, user, caller.handles(), request));
   }
 
   /** Audits a request, and attaches the grant to its reply. */
@@ -212,7 +213,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
                 || plain instanceof Failed
                 || plain instanceof MasterReply.NotLeader
             ? null
-            : views.read(rows -> IdAccess.issue(rows, user, request, plain));
+            : views.read(rows -> ids.issue(rows, user, request, plain));
     return grants.attach(caller, request, explained(caller, request, reply), handle);
   }
 

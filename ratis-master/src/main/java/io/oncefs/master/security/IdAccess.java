@@ -7,7 +7,6 @@ import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.row.ChunkRow;
@@ -16,7 +15,6 @@ import io.oncefs.protocol.IdReferences;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.security.FileHandle;
 import io.oncefs.protocol.security.TokenKey;
 import io.oncefs.protocol.security.User;
@@ -40,16 +38,15 @@ final class IdAccess {
 
   private record Lookup(String user, FileId file) {}
 
-  /** Clients of version 0.1.0 present no handles, so a master remembers those that it issued. */
+  /**
+   * The HTTP routes of files and the commands that inspect chunks present no handles, so a master
+   * remembers those that it issued.
+   */
   private final Map<Lookup, Boolean> lookups = RecentlyUsed.map(LOOKUPS_MAX);
 
   /** Returns the reason why the user may not name the files of a request; null if it may. */
   @Nullable Failed refusal(
       RowSource rows, User user, List<FileHandle> handles, MasterRequest request) {
-    // At a lower level, the file may have been opened through a master that issues no handles.
-    if (!Counters.level(rows).includes(FeatureLevel.V4)) {
-      return null;
-    }
     PermissionIndex index = new PermissionIndex(rows);
     Set<FileId> proven = new HashSet<>();
     for (FileHandle each : handles) {

@@ -98,6 +98,17 @@ class FileHandlesTest {
     assertRefused(ask(list, FileHandle.of(file, "/hidden/guess", "bob", other)));
   }
 
+  /** The HTTP routes of files and {@code chunk ls} rely on this. */
+  @Test
+  void aLookupByPathAlsoCountsForACallerThatPresentsNoHandle() throws Exception {
+    FileId file = new FileId(shared("/hidden/named"));
+    MasterRequest list = new MasterRequest.ListChunks(file, 0, 1, true);
+    assertRefused(ask(list));
+
+    ask(new MasterRequest.Stat("/hidden/named"));
+    assertInstanceOf(MasterReply.Chunks.class, ask(list));
+  }
+
   @Test
   void streamsSurviveARenameADeletionNewKeysAndARestartOfTheMaster() throws Exception {
     long stays = shared("/hidden/stays");

@@ -101,7 +101,7 @@ public final class FloorCheck implements MasterCalls {
               String.format(
                   Locale.ROOT,
                   "the cluster at %s is below feature level %d, which this client needs; upgrade"
-                      + " its servers, or use a client of their version",
+                      + " its servers, raise its level, or use a client of their version",
                   address,
                   FeatureLevel.FLOOR.number())));
     }

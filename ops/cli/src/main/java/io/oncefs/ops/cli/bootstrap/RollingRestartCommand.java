@@ -23,8 +23,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -98,7 +96,10 @@ public final class RollingRestartCommand implements Callable<Integer> {
         chunkservers.checkStoreKind(each);
       }
     }
-    requireWindow(masters);
+    requireWindow(
+        masters.fetch(Route.VERSION.path()).entrySet().stream()
+            .map(each -> ServerVersion.of(each.getKey(), each.getValue()))
+            .toList());
     String token = ConfigOptions.of(home.configuration(), Section.SHARED).adminToken();
     QuorumChanges changes = new QuorumChanges(masters, token);
     StopWait gate = new StopWait(masters, changes, options::say);
@@ -128,19 +129,29 @@ public final class RollingRestartCommand implements Callable<Integer> {
   }
 
   /** Refuses a cluster that this version would not serve before all its servers are restarted. */
-  private static void requireWindow(Masters masters) throws CommandFailure, InterruptedException {
-    for (Map.Entry<String, JsonNode> each : masters.fetch(Route.VERSION.path()).entrySet()) {
-      ServerVersion master = ServerVersion.of(each.getKey(), each.getValue());
-      if (Objects.requireNonNullElse(master.masterFormat(), 0) < FeatureLevel.FLOOR.number()) {
-        throw new CommandFailure(
-            ExitCode.EXISTS,
-            String.format(
-                Locale.ROOT,
-                "nothing was restarted: master %s is too old for a rolling upgrade; stop all"
-                    + " servers on all hosts, and then start them with this version",
-                each.getKey()),
-            "oncefs version --servers");
-      }
+  static void requireWindow(List<ServerVersion> masters) throws CommandFailure {
+    int floor = FeatureLevel.FLOOR.number();
+    int oldest = FeatureLevel.LATEST.number();
+    int level = 0;
+    for (ServerVersion each : masters) {
+      oldest = Math.min(oldest, Objects.requireNonNullElse(each.masterFormat(), 0));
+      level = Math.max(level, Objects.requireNonNullElse(each.featureLevel(), 0));
+    }
+    if (oldest < floor) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          "nothing was restarted: a master is too old for a rolling upgrade; stop all servers on"
+              + " all hosts, and then start them with this version",
+          "oncefs version --servers");
+    } else if (oldest < FeatureLevel.LATEST.number() && level < floor) {
+      // A leader of this version would raise the level by itself, but an older one does not.
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          "nothing was restarted: the last upgrade is not finished; first raise the feature level"
+              + " to "
+              + floor
+              + " with the commands of the masters' version",
+          "oncefs feature-level show");
     }
   }
 

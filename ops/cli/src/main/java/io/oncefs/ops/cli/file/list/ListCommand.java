@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file.list;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
+import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
@@ -100,12 +101,21 @@ public final class ListCommand implements Callable<Integer> {
     return 0;
   }
 
+  private static Map<String, FilePermissions> permissionsOf(OnceFs fs, List<FileInfo> entries)
+      throws OnceFsException {
+    try {
+      return fs.permissionsOf(entries.stream().map(FileInfo::path).toList());
+    } catch (InvalidArgument tooLong) {
+      // The first release could move an entry to a path that cannot be named.
+      return Map.of();
+    }
+  }
+
   /** Prints the entries, and empties the batch. */
   private void print(OnceFs fs, List<FileInfo> batch, GridPrinter rows) throws OnceFsException {
     List<FileInfo> entries = List.copyOf(batch);
     batch.clear();
-    Map<String, FilePermissions> permissions =
-        detailed ? fs.permissionsOf(entries.stream().map(FileInfo::path).toList()) : Map.of();
+    Map<String, FilePermissions> permissions = detailed ? permissionsOf(fs, entries) : Map.of();
     entries.forEach(each -> rows.row(cells(each, permissions.get(each.path()))));
   }
 

@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file.list;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FilePermissions;
+import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.LockInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -98,7 +99,7 @@ public final class StatCommand implements Callable<Integer> {
       fields.put("group", permissions.group().isEmpty() ? null : permissions.group());
       fields.put("mode", String.format(Locale.ROOT, "%04o", permissions.mode()));
     }
-    List<LockInfo> locks = fs.locks().protecting(info.path());
+    List<LockInfo> locks = locksOf(fs, info);
     if (!locks.isEmpty()) {
       fields.put(
           "locks",
@@ -107,5 +108,14 @@ public final class StatCommand implements Callable<Integer> {
               .collect(Collectors.joining("; ")));
     }
     options.output().print(fields);
+  }
+
+  private static List<LockInfo> locksOf(OnceFs fs, FileInfo info) throws OnceFsException {
+    try {
+      return fs.locks().protecting(info.path());
+    } catch (InvalidArgument tooLong) {
+      // The first release could move an entry to a path that cannot be named.
+      return List.of();
+    }
   }
 }

@@ -25,7 +25,7 @@ final class UpgradeProblems {
     for (String each : status.pausedRetentions()) {
       problems.add(
           new Problem(
-              "RETENTION_PAUSED",
+              "RETENTION_HIDDEN",
               1,
               Problem.DEGRADED,
               String.format(

@@ -16,8 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -38,7 +38,7 @@ public final class OnceFsSinkTask extends SinkTask {
   private @Nullable Started started;
 
   private record Started(
-      SinkConfig config, OnceFs client, RecordEncoder encoder, Consumer<?, ?> consumer) {}
+      SinkConfig config, OnceFs client, RecordEncoder encoder, WorkerConsumer consumer) {}
 
   private interface Step {
     void run(TopicPartition partition, PartitionWriter writer) throws OnceFsException;
@@ -61,7 +61,13 @@ public final class OnceFsSinkTask extends SinkTask {
   @Override
   public void start(Map<String, String> settings) {
     SinkConfig config = new SinkConfig(settings);
-    Consumer<?, ?> consumer = PartitionLog.consumerOf(context);
+    WorkerConsumer consumer = WorkerConsumer.of(context);
+    if (consumer.isolation() != IsolationLevel.READ_COMMITTED && !config.namesIsolation()) {
+      throw new ConnectException(
+          "the consumer would copy the records of aborted transactions; set "
+              + SinkConfig.ISOLATION
+              + "=read_committed in the connector, or read_uncommitted if you want them");
+    }
     started = new Started(config, config.connect(), new RecordEncoder(config.format()), consumer);
     context.timeout(IDLE_POLL_MILLIS);
   }

@@ -2,6 +2,7 @@ package io.oncefs.kafka;
 
 import io.oncefs.client.OnceFsException;
 import java.util.List;
+import java.util.Locale;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -41,6 +42,7 @@ final class PartitionCursor {
   private final TopicPartition partition;
   private final PartitionLog log;
   private final PartitionDirectory directory;
+  private final boolean skipsExpired;
 
   private Position position = Position.UNKNOWN;
   private Position afterBatch = Position.UNKNOWN;
@@ -52,7 +54,9 @@ final class PartitionCursor {
       SinkTaskContext context,
       TopicPartition partition,
       PartitionLog log,
-      PartitionDirectory directory) {
+      PartitionDirectory directory,
+      boolean skipsExpired) {
+    this.skipsExpired = skipsExpired;
     this.context = context;
     this.partition = partition;
     this.log = log;
@@ -62,6 +66,7 @@ final class PartitionCursor {
 
   /** Begins a batch. Returns whether its records may be appended to the last file. */
   boolean admit(List<SinkRecord> records, Segment last, long nowMillis) throws OnceFsException {
+    checkTopicId(last);
     afterBatch = position.phase() == Phase.UNKNOWN ? locate(last) : follow(records, last);
     if (afterBatch.phase() != Phase.FOLLOWING) {
       return false;
@@ -106,7 +111,6 @@ final class PartitionCursor {
     }
     long resume = directory.resumeOffset(last);
     checkTopic(resume);
-    // If the offset has expired, auto.offset.reset decides whether the task continues.
     reportExpired(resume, log.startOffset());
     return new Position(Phase.SEEKING, resume);
   }
@@ -145,6 +149,25 @@ final class PartitionCursor {
     }
   }
 
+  /** A directory without an id gets one, once the other checks have vouched for the topic. */
+  private void checkTopicId(Segment last) throws OnceFsException {
+    String id = log.topicId();
+    if (id == null || id.equals(directory.topicId())) {
+      return;
+    } else if (!directory.topicId().isEmpty()) {
+      throw new ConnectException(
+          recreated().getMessage()
+              + " If the topic has moved to another Kafka cluster with the same offsets, run"
+              + " `oncefs attr rm "
+              + directory.path()
+              + " "
+              + PartitionDirectory.TOPIC_ID_ATTRIBUTE
+              + "` instead.");
+    }
+    checkTopic(directory.resumeOffset(last));
+    directory.saveTopicId(id);
+  }
+
   private void checkTopic(long resume) {
     if (log.endOffset() < resume) {
       throw recreated();
@@ -169,13 +192,28 @@ final class PartitionCursor {
   }
 
   private void reportExpired(long start, long end) throws OnceFsException {
-    if (start < end && directory.saveExpired(new OffsetRange(start, end))) {
-      LOG.error(
-          "offsets {} to {} of {} expired in Kafka before they were copied to {}",
-          start,
-          end - 1,
-          partition,
-          directory.path());
+    if (start >= end) {
+      return;
+    }
+    String loss =
+        String.format(
+            Locale.ROOT,
+            "offsets %d to %d of %s expired in Kafka before they were copied to %s",
+            start,
+            end - 1,
+            partition,
+            directory.path());
+    if (directory.saveExpired(new OffsetRange(start, end))) {
+      LOG.error("{}", loss);
+    }
+    if (!skipsExpired) {
+      throw new ConnectException(
+          loss
+              + "; to continue without them, move the connector's offset to "
+              + end
+              + ", or set "
+              + SinkConfig.OFFSET_RESET
+              + "=earliest");
     }
   }
 }

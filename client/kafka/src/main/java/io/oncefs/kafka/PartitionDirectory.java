@@ -33,6 +33,7 @@ final class PartitionDirectory {
   private static final String OWNER_ATTRIBUTE = "kafka.connector";
   private static final String START_ATTRIBUTE = "kafka.start-offset";
   private static final String FINGERPRINT_ATTRIBUTE = "kafka.fingerprint";
+  static final String TOPIC_ID_ATTRIBUTE = "kafka.topic-id";
   private static final String PASSED_ATTRIBUTE = "kafka.passed";
   private static final String EXPIRED_ATTRIBUTE = "kafka.expired";
   private static final int EXPIRED_RANGES_MAX = 100;
@@ -51,6 +52,7 @@ final class PartitionDirectory {
 
   private long startOffset = -1;
   private @Nullable Fingerprint fingerprint;
+  private String topicId = "";
 
   /** Offsets after the end of the files that were consumed and had nothing to store. */
   private List<OffsetRange> passed = List.of();
@@ -109,6 +111,16 @@ final class PartitionDirectory {
     save(EXPIRED_ATTRIBUTE, OffsetRange.format(newest));
     expired = newest;
     return true;
+  }
+
+  /** Returns Kafka's id of the topic that the files hold; empty if it is not recorded yet. */
+  String topicId() {
+    return topicId;
+  }
+
+  void saveTopicId(String id) throws OnceFsException {
+    save(TOPIC_ID_ATTRIBUTE, id);
+    topicId = id;
   }
 
   @Nullable Fingerprint fingerprint() {
@@ -213,6 +225,7 @@ final class PartitionDirectory {
         saved.matches()
             ? new Fingerprint(Long.parseLong(saved.group(1)), Long.parseLong(saved.group(2)))
             : null;
+    topicId = text(attributes, TOPIC_ID_ATTRIBUTE);
     passed = OffsetRange.parse(text(attributes, PASSED_ATTRIBUTE));
     expired = OffsetRange.parse(text(attributes, EXPIRED_ATTRIBUTE));
   }

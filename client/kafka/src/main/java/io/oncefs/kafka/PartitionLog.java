@@ -1,10 +1,8 @@
 package io.oncefs.kafka;
 
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -12,9 +10,7 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
-import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,35 +20,19 @@ import org.jspecify.annotations.Nullable;
 final class PartitionLog {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private final WorkerConsumer worker;
   private final Consumer<?, ?> consumer;
   private final TopicPartition partition;
 
-  PartitionLog(Consumer<?, ?> consumer, TopicPartition partition) {
-    this.consumer = consumer;
+  PartitionLog(WorkerConsumer worker, TopicPartition partition) {
+    this.worker = worker;
+    this.consumer = worker.consumer();
     this.partition = partition;
   }
 
-  /**
-   * Returns the consumer that feeds a task. The Connect API gives a task neither the offsets of a
-   * topic nor the worker's address and credentials, so this reads the field of the context.
-   */
-  static Consumer<?, ?> consumerOf(SinkTaskContext context) {
-    String problem =
-        "this Connect runtime is not supported, because "
-            + context.getClass().getName()
-            + " gives no access to the task's consumer; use the worker of Apache Kafka";
-    for (Class<?> type = context.getClass(); type != null; type = type.getSuperclass()) {
-      for (Field each : type.getDeclaredFields()) {
-        if (Consumer.class.isAssignableFrom(each.getType()) && each.trySetAccessible()) {
-          try {
-            return (Consumer<?, ?>) Objects.requireNonNull(each.get(context));
-          } catch (IllegalAccessException refused) {
-            throw new ConnectException(problem, refused);
-          }
-        }
-      }
-    }
-    throw new ConnectException(problem);
+  /** Returns the id of the topic that the consumer reads, or null if Kafka has reported none. */
+  @Nullable String topicId() {
+    return worker.topicId(partition.topic());
   }
 
   /** Returns the lowest offset that has not expired. */

@@ -47,7 +47,7 @@ final class PartitionWriter {
     this.encoder = encoder;
     this.partition = partition;
     this.directory = new PartitionDirectory(client, config, partition);
-    this.cursor = new PartitionCursor(context, partition, log, directory);
+    this.cursor = new PartitionCursor(context, partition, log, directory, config.skipsExpired());
     this.rollBytes = config.rollBytes();
     this.rollMillis = config.rollMillis();
   }

@@ -30,6 +30,10 @@ final class SinkConfig extends AbstractConfig {
   private static final String ROLL_MS = "roll.ms";
   private static final String RETRY_BACKOFF_MS = "retry.backoff.ms";
 
+  // The worker reads these two. A connector cannot change the settings of its consumers.
+  static final String ISOLATION = "consumer.override.isolation.level";
+  static final String OFFSET_RESET = "consumer.override.auto.offset.reset";
+
   private static final Pattern PATH = Pattern.compile("/|(/(?!\\.\\.?(/|$))[^/\\p{Cc}]+)++/?");
 
   SinkConfig(Map<String, String> settings) {
@@ -148,6 +152,17 @@ final class SinkConfig extends AbstractConfig {
     } catch (IllegalArgumentException invalid) {
       throw new ConfigException(invalid.getMessage());
     }
+  }
+
+  /** Whether the user has decided for this connector if it copies aborted records. */
+  boolean namesIsolation() {
+    return originals().get(ISOLATION) != null;
+  }
+
+  /** Whether the user has asked this connector to continue after records that have expired. */
+  boolean skipsExpired() {
+    Object policy = originals().get(OFFSET_RESET);
+    return policy != null && !policy.toString().strip().equalsIgnoreCase("none");
   }
 
   String connectorName() {

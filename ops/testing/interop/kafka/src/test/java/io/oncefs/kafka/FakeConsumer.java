@@ -8,10 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.Metadata;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.ClusterResourceListeners;
+import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /** A consumer of {@link FakeLog}s. */
@@ -25,6 +30,18 @@ final class FakeConsumer extends MockConsumer<byte[], byte[]> {
   RuntimeException nextFailure;
 
   int wakeups;
+
+  // The task finds these two by their types.
+  final IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
+  final Metadata metadata =
+      new Metadata(0, 0, 0, new LogContext(), new ClusterResourceListeners()) {
+        @Override
+        public Map<String, Uuid> topicIds() {
+          Map<String, Uuid> ids = new HashMap<>();
+          logs.forEach((partition, log) -> ids.put(partition.topic(), log.topicId));
+          return ids;
+        }
+      };
 
   private final Map<TopicPartition, FakeLog> logs;
 

@@ -2,6 +2,7 @@ package io.oncefs.kafka;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -11,6 +12,9 @@ final class FakeLog {
   final NavigableMap<Long, SinkRecord> records = new TreeMap<>();
   long start;
   long end;
+
+  /** An old broker reports none, so the task must rely on its other checks. */
+  Uuid topicId = Uuid.ZERO_UUID;
 
   /** The offset that the connector's consumer group has committed; null if there is none. */
   Long committed = 0L;

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -77,6 +78,8 @@ class SinkModelTest {
   void everyRecordIsStoredOnceOrReportedAsExpired(long seed) throws IOException {
     random = new SplittableRandom(seed);
     resetPolicy = RESET_POLICIES.get((int) (seed % RESET_POLICIES.size()));
+    // With none, the task fails by itself, as it does if the connector names no policy.
+    settings.put("consumer.override.auto.offset.reset", resetPolicy);
     settings.put("roll.bytes", "40");
     for (TopicPartition each : PARTITIONS) {
       logs.put(each, new FakeLog());
@@ -87,7 +90,7 @@ class SinkModelTest {
     for (int step = 0; step < STEPS; step++) {
       try {
         act(pick(workers), pick(PARTITIONS));
-      } catch (Rejected | OffsetOutOfRangeException failed) {
+      } catch (Rejected | OffsetOutOfRangeException | ConnectException failed) {
         repair(failed);
       }
     }
@@ -95,7 +98,7 @@ class SinkModelTest {
       try {
         workers.forEach(FakeWorker::drain);
         break;
-      } catch (Rejected | OffsetOutOfRangeException failed) {
+      } catch (Rejected | OffsetOutOfRangeException | ConnectException failed) {
         assertTrue(repairs < 50, () -> "the connector cannot go on: " + failed);
         repair(failed);
       }
@@ -233,9 +236,11 @@ class SinkModelTest {
   private void repair(RuntimeException failure) {
     stop();
     TopicPartition partition =
-        failure instanceof Rejected rejected
-            ? new TopicPartition(rejected.record.topic(), 0)
-            : ((OffsetOutOfRangeException) failure).partitions().iterator().next();
+        switch (failure) {
+          case Rejected rejected -> new TopicPartition(rejected.record.topic(), 0);
+          case OffsetOutOfRangeException expired -> expired.partitions().iterator().next();
+          default -> expiredPartition(failure);
+        };
     try (FakeWorker oneByOne = newWorker(List.of(partition))) {
       for (int polls = 0; !oneByOne.step(1); polls++) {
         assertTrue(polls < 1_000, "the task makes no progress");
@@ -245,8 +250,18 @@ class SinkModelTest {
       skipped.add(rejected.record);
     } catch (OffsetOutOfRangeException expired) {
       skipTo(partition, logs.get(partition).start);
+    } catch (ConnectException expired) {
+      skipTo(expiredPartition(expired), logs.get(partition).start);
     }
     start();
+  }
+
+  private TopicPartition expiredPartition(RuntimeException failure) {
+    return PARTITIONS.stream()
+        .filter(
+            each -> resetPolicy.equals("none") && failure.getMessage().contains(each + " expired"))
+        .findAny()
+        .orElseThrow(() -> failure);
   }
 
   private void skipTo(TopicPartition partition, long offset) {

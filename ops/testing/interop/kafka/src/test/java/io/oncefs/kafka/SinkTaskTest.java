@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -237,6 +238,40 @@ class SinkTaskTest {
   }
 
   @Test
+  void aRecreatedTopicIsRecognizedByItsIdWhateverItsOffsetsAndTimes() throws Exception {
+    produce(FIRST, 0, 1);
+    logs.get(FIRST).topicId = Uuid.randomUuid();
+    FakeWorker running = worker(0);
+    running.drain();
+    logs.clear();
+    produce(FIRST, 0, 1, 2, 3);
+    logs.get(FIRST).topicId = Uuid.randomUuid();
+
+    assertFails(running, "was recreated");
+    assertFails(worker(0), "was recreated");
+    assertEquals("0=[0, 1]", files());
+    ADMIN.removeAttribute(directory, "kafka.topic-id");
+    worker(0).drain();
+    assertEquals("0=[0, 1, 2, 3]", files());
+  }
+
+  @Test
+  void expiredRecordsFailEveryTaskUntilTheyAreSkipped() throws Exception {
+    produce(FIRST, 0);
+    FakeWorker worker = worker(0);
+    worker.drain();
+    produce(FIRST, 1, 2, 3);
+    logs.get(FIRST).expireBefore(3);
+
+    assertFails(worker, "offsets 1 to 2 of t-0 expired");
+    assertFails(worker(0), "move the connector's offset to 3");
+    assertEquals("0=[0]", files());
+    new OnceFsSinkConnector().alterOffsets(settings, Map.of(FIRST, 3L));
+    worker(3).drain();
+    assertEquals("0=[0] 3=[3]", files());
+  }
+
+  @Test
   void aRecreatedTopicFailsARunningTask() {
     produce(FIRST, 0, 1, 2);
     FakeWorker worker = worker(0);
@@ -281,6 +316,7 @@ class SinkTaskTest {
   @ParameterizedTest
   @ValueSource(strings = {"earliest", "latest"})
   void recordsThatExpireUnderARunningTaskAreReported(String resetPolicy) throws Exception {
+    settings.put("consumer.override.auto.offset.reset", resetPolicy);
     produce(FIRST, 0);
     FakeWorker worker = worker(0);
     worker.consumer.resetPolicy = resetPolicy;

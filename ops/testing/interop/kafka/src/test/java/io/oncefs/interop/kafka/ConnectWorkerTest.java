@@ -315,6 +315,7 @@ class ConnectWorkerTest {
     send("again", "a", "b");
     survivor.run(settings);
     patiently().until(() -> Deployment.lines(directoryOf("again", 0)).size() == 2);
+    assertTrue(Deployment.ADMIN.attributes(directoryOf("again", 0)).containsKey("kafka.topic-id"));
     survivor.delete("again");
 
     broker.admin().deleteTopics(List.of("again")).all().get();
@@ -324,6 +325,16 @@ class ConnectWorkerTest {
     patiently().until(() -> survivor.failures("again").toString().contains("was recreated"));
     assertEquals(List.of("a", "b"), Deployment.lines(directoryOf("again", 0)));
     survivor.delete("again");
+  }
+
+  @Test
+  void aTaskThatWouldCopyAbortedRecordsDoesNotStart() throws Exception {
+    useTopic("uncommitted");
+    settings.remove("consumer.override.isolation.level");
+    survivor.run(settings);
+    patiently()
+        .until(() -> survivor.failures("uncommitted").toString().contains("aborted transactions"));
+    survivor.delete("uncommitted");
   }
 
   @Test

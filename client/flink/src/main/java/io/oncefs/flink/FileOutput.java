@@ -61,6 +61,10 @@ final class FileOutput extends FSDataOutputStream {
     return new FileOutput(client, file, client.appender(file.id()).writer(WRITER).open(), 0);
   }
 
+  long fileId() {
+    return file.id();
+  }
+
   /** Returns the sequence of the last append that is part of the file. */
   synchronized long lastSequence() {
     return lastSequence;

@@ -46,7 +46,7 @@ final class InProgressOutput extends RecoverableFsDataOutputStream {
   @Override
   public Recoverable persist() throws IOException {
     out.sync();
-    return new Recoverable(target, inProgress, out.getPos(), out.lastSequence());
+    return new Recoverable(target, inProgress, out.getPos(), out.lastSequence(), out.fileId());
   }
 
   /** Leaves the file unfinished, because a restore from an earlier checkpoint resumes it. */

@@ -14,8 +14,9 @@ import org.apache.flink.core.fs.RecoverableWriter;
  * @param inProgress the hidden file that is written
  * @param length the number of bytes that are durable
  * @param sequence the sequence of the append that ends there, or 0 if there is none
+ * @param fileId finds the file if it was moved after its commit; 0 in a checkpoint of version 1
  */
-record Recoverable(String target, String inProgress, long length, long sequence)
+record Recoverable(String target, String inProgress, long length, long sequence, long fileId)
     implements RecoverableWriter.ResumeRecoverable {
 
   /**

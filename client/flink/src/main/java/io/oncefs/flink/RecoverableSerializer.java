@@ -11,7 +11,7 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 /** Encodes a {@link Recoverable} as its two paths in modified UTF-8, followed by two longs. */
 final class RecoverableSerializer<T extends RecoverableWriter.CommitRecoverable>
     implements SimpleVersionedSerializer<T> {
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
 
   private final Class<T> type;
 
@@ -33,15 +33,22 @@ final class RecoverableSerializer<T extends RecoverableWriter.CommitRecoverable>
     out.writeUTF(recoverable.inProgress());
     out.writeLong(recoverable.length());
     out.writeLong(recoverable.sequence());
+    out.writeLong(recoverable.fileId());
     return bytes.toByteArray();
   }
 
   @Override
   public T deserialize(int version, byte[] bytes) throws IOException {
-    if (version != VERSION) {
+    if (version < 1 || version > VERSION) {
       throw new IOException("unknown version " + version + " of the OnceFS writer's state");
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-    return type.cast(new Recoverable(in.readUTF(), in.readUTF(), in.readLong(), in.readLong()));
+    return type.cast(
+        new Recoverable(
+            in.readUTF(),
+            in.readUTF(),
+            in.readLong(),
+            in.readLong(),
+            version == 1 ? 0 : in.readLong()));
   }
 }

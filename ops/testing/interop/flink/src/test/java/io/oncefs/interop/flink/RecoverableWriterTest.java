@@ -1,6 +1,7 @@
 package io.oncefs.interop.flink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +16,7 @@ import org.apache.flink.core.fs.RecoverableFsDataOutputStream;
 import org.apache.flink.core.fs.RecoverableWriter;
 import org.apache.flink.core.fs.RecoverableWriter.ResumeRecoverable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** Flink's own suite, and what it leaves out: streams that are still open during a recovery. */
 class RecoverableWriterTest extends AbstractRecoverableWriterTest {
@@ -62,6 +64,34 @@ class RecoverableWriterTest extends AbstractRecoverableWriterTest {
     assertThrows(IOException.class, () -> persist(zombie, "zombie"));
     assertEquals("kept", Deployment.read(file));
     assertThrows(FileNotFoundException.class, () -> writer().recover(checkpoint));
+  }
+
+  @Test
+  void aMissingFileDoesNotPassForACommittedOne() throws Exception {
+    ResumeRecoverable checkpoint = persist(writer().open(file), "lost");
+    String target = file.toUri().getPath();
+    Deployment.ADMIN.delete(
+        Deployment.ADMIN.list(directory.toUri().getPath()).get(0).path(), false);
+
+    Executable commit = () -> writer().recoverForCommit(checkpoint).commitAfterRecovery();
+    assertThrows(FileNotFoundException.class, commit);
+    Deployment.ADMIN.append(target, "other bytes".getBytes(UTF_8));
+    assertThrows(FileNotFoundException.class, commit);
+    Deployment.ADMIN.truncate(target, 0);
+    assertDoesNotThrow(commit);
+  }
+
+  @Test
+  void aCommittedFileMayBeMovedOrDeleted() throws Exception {
+    ResumeRecoverable checkpoint = persist(writer().open(file), "kept");
+    Executable commit = () -> writer().recoverForCommit(checkpoint).commitAfterRecovery();
+    assertDoesNotThrow(commit);
+    String target = file.toUri().getPath();
+    Deployment.ADMIN.rename(target, target + ".done");
+    assertDoesNotThrow(commit);
+    Deployment.ADMIN.rename(target + ".done", target);
+    Deployment.ADMIN.delete(target, false);
+    assertDoesNotThrow(commit);
   }
 
   @Test

@@ -19,6 +19,12 @@ public interface BucketClient {
   void put(Tier tier, String key, Content content) throws IOException;
 
   /**
+   * Like {@link #put}, but leaves an existing object as it is. That object may have been verified,
+   * and may be the only copy of a chunk.
+   */
+  void putIfAbsent(Tier tier, String key, Content content) throws IOException;
+
+  /**
    * Reads a range of at least one byte.
    *
    * @return fewer bytes if the object ends earlier, and none if it does not exist

@@ -250,7 +250,7 @@ public final class TierTasks {
         BucketClient.Content image =
             encoder.encodeObject(upload.id(), upload.sealedAt(), upload.encoding());
         uploads.record(new TierUpload(task.tier(), upload.id().attempt()));
-        buckets.put(task.tier(), ImageFormat.key(cluster, upload.id()), image);
+        buckets.putIfAbsent(task.tier(), ImageFormat.key(cluster, upload.id()), image);
         result = new Images(List.of(new StoredImage(upload.id(), image.length())), "", "");
       }
       case VerifyImage verify -> result = verify(verify.image());

@@ -23,6 +23,13 @@ public final class MemoryBucket implements BucketClient {
   }
 
   @Override
+  public void putIfAbsent(Tier tier, String key, Content content) throws IOException {
+    if (!objects.containsKey(key)) {
+      put(tier, key, content);
+    }
+  }
+
+  @Override
   public Slice get(Tier tier, String key, long offset, int length) {
     byte[] object = objects.getOrDefault(key, new byte[0]);
     int from = (int) Math.min(offset, object.length);

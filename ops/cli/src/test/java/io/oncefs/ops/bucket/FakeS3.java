@@ -61,6 +61,7 @@ final class FakeS3 implements AutoCloseable {
   volatile BooleanSupplier isBusy = () -> false;
 
   volatile Mode mode = Mode.WORKING;
+  volatile boolean refusesConditions;
   volatile Predicate<String> isValidKey = KEY_ID::equals;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
@@ -124,6 +125,13 @@ final class FakeS3 implements AutoCloseable {
               .equals(call.getRequestHeaders().getFirst("Content-MD5"))) {
         // Amazon requires the header in a bucket with Object Lock.
         refuse(call, 400, "InvalidRequest", "");
+      } else if (call.getRequestHeaders().containsKey("If-None-Match")
+          && (refusesConditions || objects.containsKey(path[2]))) {
+        refuse(
+            call,
+            refusesConditions ? 501 : 412,
+            refusesConditions ? "NotImplemented" : "PreconditionFailed",
+            "");
       } else if (method.equals("PUT")) {
         objects.put(path[2], withoutChunkSignatures(body));
         send(call, 200, new byte[0]);

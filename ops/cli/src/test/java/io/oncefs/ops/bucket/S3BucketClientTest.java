@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -72,6 +75,31 @@ class S3BucketClientTest {
     assertEquals("a download got HTTP 404", failureOfGet());
     store.mode = FakeS3.Mode.CUT_OFF;
     assertTrue(failureOfGet().startsWith("a download failed"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anImageNeverReplacesAnObject(boolean refusesConditions) throws IOException {
+    store.refusesConditions = refusesConditions;
+    BucketClient.Content other = BucketClient.Content.of(BYTES.slice(0, 3));
+    client.putIfAbsent(tier, "key", other);
+    client.putIfAbsent(tier, "k", other);
+    assertEquals(BYTES, client.get(tier, "key", 0, 10));
+    assertEquals(BYTES.slice(0, 3), client.get(tier, "k", 0, 10));
+  }
+
+  @Test
+  void anImageDoesNotReplaceAnObjectThatArrivesAfterTheListing() throws IOException {
+    AtomicInteger requests = new AtomicInteger();
+    store.isBusy =
+        () -> {
+          if (requests.incrementAndGet() == 2) {
+            store.objects.put("p/late", BYTES.toBytes());
+          }
+          return false;
+        };
+    client.putIfAbsent(tier, "late", BucketClient.Content.of(BYTES.slice(0, 3)));
+    assertEquals(BYTES, client.get(tier, "late", 0, 10));
   }
 
   @Test

@@ -84,6 +84,20 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
 
   @Override
   public void put(Tier tier, String key, Content content) throws IOException {
+    var _ = put(tier, key, content, false);
+  }
+
+  /** Some stores ignore the condition of an upload, and some refuse it. So it looks first. */
+  @Override
+  public void putIfAbsent(Tier tier, String key, Content content) throws IOException {
+    if (list(tier, key, "", 1).stream().noneMatch(each -> each.key().equals(key))
+        && !put(tier, key, content, true)) {
+      put(tier, key, content);
+    }
+  }
+
+  /** Returns false if the store has no conditional uploads. */
+  private boolean put(Tier tier, String key, Content content, boolean ifAbsent) throws IOException {
     long bytesPerSecond =
         Math.max(
             1,
@@ -106,12 +120,19 @@ public final class S3BucketClient implements BucketClient, AutoCloseable {
                       .bucket(tier.bucket())
                       .key(tier.prefix() + key)
                       .contentMD5(checksum)
+                      .ifNoneMatch(ifAbsent ? "*" : null)
                       .overrideConfiguration(options),
               body);
+      return true;
     } catch (SdkException
         | UncheckedIOException
         | IllegalStateException
         | IllegalArgumentException failed) {
+      int status =
+          ifAbsent && failed instanceof AwsServiceException refused ? refused.statusCode() : 0;
+      if (status == 412 || status == 501) {
+        return status == 412;
+      }
       throw Objects.requireNonNullElseGet(unreadable.get(), () -> failure("an upload", failed));
     }
   }

@@ -164,6 +164,13 @@ public final class SimBucket implements BucketClient {
   }
 
   @Override
+  public void putIfAbsent(Tier tier, String key, Content content) throws IOException {
+    if (!objects.containsKey(tier.prefix() + key)) {
+      put(tier, key, content);
+    }
+  }
+
+  @Override
   public void put(Tier tier, String key, Content content) throws IOException {
     onChange.accept(key);
     Checks.invariant(

@@ -38,9 +38,7 @@ final class IngestRefusals {
   }
 
   private static String pathOf(Exchange exchange) {
-    String url =
-        String.valueOf(exchange.http.getHttpURI().getPath())
-            .substring(IngestRequest.PREFIX.length());
+    String url = IngestRequest.urlOf(exchange.http).substring(IngestRequest.PREFIX.length());
     while (url.endsWith(IngestRequest.OTLP_LOGS)) {
       url = url.substring(0, url.length() - IngestRequest.OTLP_LOGS.length());
     }

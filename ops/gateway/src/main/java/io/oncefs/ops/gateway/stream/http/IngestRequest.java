@@ -35,6 +35,8 @@ record IngestRequest(
   /** OTLP exporters add this to their endpoint, even if that ends with it already. */
   static final String OTLP_LOGS = "/v1/logs";
 
+  private static final Pattern NEEDLESS_SLASHES = Pattern.compile("/(?=/*+$|/++v1(development)?/)");
+
   private static final Pattern OTHER_SIGNALS =
       Pattern.compile("/v1(development)?/(traces|metrics|profiles)$");
 
@@ -53,8 +55,12 @@ record IngestRequest(
     return urlOf(http).endsWith(OTLP_LOGS);
   }
 
-  private static String urlOf(Request http) {
-    return Objects.toString(http.getHttpURI().getPath(), "");
+  static String urlOf(Request http) {
+    String url = Objects.toString(http.getHttpURI().getPath(), "");
+    // An endpoint may end with a slash, to which an exporter adds its suffix.
+    return url.startsWith(PREFIX + "/")
+        ? PREFIX + "/" + NEEDLESS_SLASHES.matcher(url.substring(PREFIX.length() + 1)).replaceAll("")
+        : url;
   }
 
   static IngestRequest parse(Request http, StreamRequest request) throws StreamError {
@@ -76,14 +82,10 @@ record IngestRequest(
       end -= OTLP_LOGS.length();
       suffixes++;
     }
-    String objects = Objects.toString(request.parameter("objects"), "false");
-    if (!objects.equals("true") && !objects.equals("false")) {
-      throw StreamError.badRequest("objects must be true or false");
-    }
     return new IngestRequest(
         request.fileOf(url.substring(PREFIX.length(), end)),
         suffixes,
-        new Conversion(format, suffixes > 0, objects.equals("true")),
+        new Conversion(format, suffixes > 0),
         ContentEncoding.parse(request.header("Content-Encoding")),
         format == BodyFormat.OTLP_PROTOBUF ? null : type.charset(),
         request.producer());

@@ -171,7 +171,10 @@ public final class StreamHandler extends Handler.Abstract.NonBlocking {
       return;
     }
     Caller caller = access.authenticate(exchange);
-    String path = exchange.request.path();
+    String path =
+        exchange.ingests
+            ? exchange.request.fileOf(IngestRequest.urlOf(exchange.http))
+            : exchange.request.path();
     admit(exchange);
     if (exchange.ingests
         && (exchange.ingestOnly

@@ -21,8 +21,11 @@ public final class ConvertedBody implements LineBatch {
    */
   private static final long LINES_BYTES_MAX = 256 << 20;
 
-  /** No single line is this many times longer than its body. An escape has six bytes. */
-  private static final int EXPANSION_MAX = 7;
+  /**
+   * No single line is this many times longer than its body. An escape has six bytes, and Base64
+   * adds a third to a copy.
+   */
+  private static final int EXPANSION_MAX = 8;
 
   private static final int PART_BYTES_MIN = 1 << 20;
 

@@ -87,24 +87,38 @@ public final class EncodedBody {
       start = HexFormat.of().formatHex(in.readNBytes(4));
     }
     if (start.equals("fffe0000") || start.equals("0000feff")) {
-      return Charset.forName("UTF-32");
+      return requireValid(Charset.forName("UTF-32"));
     } else if (start.startsWith("fffe") || start.startsWith("feff")) {
-      return UTF_16;
+      return requireValid(UTF_16);
     }
     // Text in ISO 2022 has only 7 bits, so it always looks like UTF-8.
-    return declared.equals(UTF_8)
-            || start.startsWith("efbbbf")
-            || (!declared.name().contains("2022") && looksLikeUtf8())
-        ? UTF_8
-        : declared;
+    if (declared.equals(UTF_8)
+        || start.startsWith("efbbbf")
+        || (!declared.name().contains("2022") && isValid(UTF_8, false))) {
+      return UTF_8;
+    }
+    // Read as UTF-8, each line with invalid bytes keeps them in Base64.
+    return declared.name().startsWith("UTF-")
+        ? requireValid(declared)
+        : isValid(declared, true) ? declared : UTF_8;
   }
 
-  /** Whether the body is valid UTF-8, and lacks the zero bytes that UTF-16 would have. */
-  private boolean looksLikeUtf8() throws IOException {
+  /** Lines in these character sets cannot be told apart without decoding them. */
+  private Charset requireValid(Charset wide) throws IOException {
+    if (!isValid(wide, true)) {
+      throw StreamError.badRequest("the body is not valid " + wide.name());
+    }
+    return wide;
+  }
+
+  /**
+   * @param allowsZeros false to refuse the zeros that UTF-16 has when it is read as UTF-8
+   */
+  private boolean isValid(Charset candidate, boolean allowsZeros) throws IOException {
     char[] block = new char[4 << 10];
-    try (Reader strict = new InputStreamReader(encoding.open(sent), UTF_8.newDecoder())) {
+    try (Reader strict = new InputStreamReader(encoding.open(sent), candidate.newDecoder())) {
       for (int count = strict.read(block); count >= 0; count = strict.read(block)) {
-        if (new String(block, 0, count).indexOf(0) >= 0) {
+        if (!allowsZeros && new String(block, 0, count).indexOf(0) >= 0) {
           return false;
         }
       }

@@ -4,13 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes JSON text in UTF-8. Values of any length are written in small steps. */
 abstract class JsonOutput {
+  /** The member that has a record as it was sent, if the other members lack a part of it. */
+  static final String ORIGINAL = "oncefs.base64";
+
   private static final int STEP_BYTES = 8 << 10;
+
+  /** A multiple of 3, so that only the last step has padding. */
+  private static final int BASE64_STEP_BYTES = 3 << 10;
+
   private static final int ESCAPE_BYTES = 6;
   private static final byte[] QUOTE = {'"'};
   private static final byte[][] ESCAPES =
@@ -63,6 +72,25 @@ abstract class JsonOutput {
     }
   }
 
+  /** How often invalid text has become U+FFFD. */
+  private int replacements;
+
+  /** Returns a number that grows whenever invalid text is replaced. */
+  final int replacements() {
+    return replacements;
+  }
+
+  /** Writes bytes as a string in Base64. */
+  final void writeBase64(byte[] bytes, int from, int to) throws IOException {
+    write(QUOTE);
+    for (int at = from; at < to; at += BASE64_STEP_BYTES) {
+      write(
+          Base64.getEncoder()
+              .encode(Arrays.copyOfRange(bytes, at, Math.min(to, at + BASE64_STEP_BYTES))));
+    }
+    write(QUOTE);
+  }
+
   /** Writes a range unchanged. */
   abstract void write(byte[] bytes, int from, int to) throws IOException;
 
@@ -107,6 +135,7 @@ abstract class JsonOutput {
         } else {
           writeRepaired(json, start, at);
           write("\uFFFD");
+          replacements++;
           start = at + ESCAPE_BYTES;
         }
       }
@@ -138,7 +167,9 @@ abstract class JsonOutput {
     write(text, from, at);
     while (at < to) {
       int end = to - at <= STEP_BYTES ? to : characterStart(text, at + STEP_BYTES);
-      write(new String(text, at, end - at, UTF_8));
+      byte[] valid = new String(text, at, end - at, UTF_8).getBytes(UTF_8);
+      replacements += Arrays.equals(valid, 0, valid.length, text, at, end) ? 0 : 1;
+      write(valid);
       at = end;
     }
   }

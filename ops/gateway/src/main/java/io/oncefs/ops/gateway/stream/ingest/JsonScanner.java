@@ -50,6 +50,12 @@ final class JsonScanner {
     return value(from, to, 0);
   }
 
+  /** Whether a value is valid, and nested at most so many levels deep. */
+  boolean isShallow(int from, int to, int levels) {
+    tooDeep = false;
+    return value(from, to, DEPTH_MAX - levels) >= 0 && !tooDeep;
+  }
+
   int skipBlanks(int from, int to) {
     int at = from;
     while (at < to && bytes[at] <= ' ' && isBlank(bytes[at])) {

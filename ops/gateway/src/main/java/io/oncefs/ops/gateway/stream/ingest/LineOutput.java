@@ -79,6 +79,11 @@ final class LineOutput extends JsonOutput {
     split++;
   }
 
+  /** Returns how many records were written or rejected so far. */
+  long seen() {
+    return (long) records + rejected;
+  }
+
   void countInvalid() {
     invalid++;
   }

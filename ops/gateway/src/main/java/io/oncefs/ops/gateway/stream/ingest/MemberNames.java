@@ -24,6 +24,12 @@ final class MemberNames {
   private static final int OVERHEAD_BYTES = 16;
 
   private int bytesLeft = BYTES_MAX;
+  private boolean replaced;
+
+  /** Whether invalid text in a key has become U+FFFD. */
+  boolean hasReplaced() {
+    return replaced;
+  }
 
   /** Returns the text of a key, which is empty if the key is missing. */
   String read(@Nullable OtlpValue key) throws IOException {
@@ -33,6 +39,7 @@ final class MemberNames {
     } else {
       key.writeText(buffer);
     }
+    replaced |= buffer.replacements() > 0;
     byte[] bytes = buffer.toBytes();
     bytesLeft -= OVERHEAD_BYTES + bytes.length;
     if (bytesLeft < 0) {

@@ -1,19 +1,23 @@
 package io.oncefs.ops.gateway.stream.ingest;
 
-/** The fields of OTLP's messages for logs that are stored, with their numbers and JSON names. */
+/** The fields of OTLP's messages for logs, with their numbers and JSON names. */
 enum OtlpField {
   // ExportLogsServiceRequest
   RESOURCE_LOGS(1, "resourceLogs", Type.MESSAGE),
   // ResourceLogs and Resource
   RESOURCE(1, "resource", Type.MESSAGE),
   SCOPE_LOGS(2, "scopeLogs", Type.MESSAGE),
+  SCHEMA_URL(3, "schemaUrl", Type.STRING),
   RESOURCE_ATTRIBUTES(1, "attributes", Type.MESSAGE),
+  RESOURCE_DROPPED_COUNT(2, "droppedAttributesCount", Type.INTEGER),
+  ENTITY_REFS(3, "entityRefs", Type.MESSAGE),
   // ScopeLogs and InstrumentationScope
   SCOPE(1, "scope", Type.MESSAGE),
   LOG_RECORDS(2, "logRecords", Type.MESSAGE),
   SCOPE_NAME(1, "name", Type.STRING),
   SCOPE_VERSION(2, "version", Type.STRING),
   SCOPE_ATTRIBUTES(3, "attributes", Type.MESSAGE),
+  SCOPE_DROPPED_COUNT(4, "droppedAttributesCount", Type.INTEGER),
   // LogRecord
   TIME(1, "timeUnixNano", Type.FIXED64),
   SEVERITY_NUMBER(2, "severityNumber", Type.INTEGER),

@@ -140,8 +140,9 @@ final class OtlpJson {
     }
 
     @Override
-    public void forFields(List<OtlpField> fields, Visitor visitor) throws IOException {
+    public boolean forFields(List<OtlpField> fields, Visitor visitor) throws IOException {
       require('{');
+      boolean hasOthers = false;
       int name = skipBlanks(from + 1);
       while (name < to - 1) {
         // Skipping these as unknown fields would drop all records.
@@ -152,19 +153,51 @@ final class OtlpJson {
         }
         int start = skipSeparator(valueEnd(name));
         int end = valueEnd(start);
-        boolean isNull = body[start] == 'n';
+        boolean isRead = body[start] == 'n';
         for (OtlpField each : fields) {
-          if (!isNull && isName(name, each.jsonName)) {
+          if (!isRead && isName(name, each.jsonName)) {
             visitor.visit(new View(each, start, end));
+            isRead = true;
           }
         }
+        hasOthers |= !isRead;
         name = skipSeparator(end);
       }
+      return hasOthers;
     }
 
     @Override
-    public void forElements(OtlpField repeated, Visitor visitor) throws IOException {
-      forFields(List.of(repeated), array -> ((View) array).visitArray(visitor));
+    public boolean forElements(OtlpField repeated, Visitor visitor) throws IOException {
+      return forFields(List.of(repeated), array -> ((View) array).visitArray(visitor));
+    }
+
+    @Override
+    public boolean hasMisplacedLevel(OtlpField own) throws IOException {
+      return read(
+              List.of(
+                  OtlpField.RESOURCE_LOGS,
+                  OtlpField.SCOPE_LOGS,
+                  OtlpField.LOG_RECORDS,
+                  OtlpField.BODY))
+          .values()
+          .keySet()
+          .stream()
+          .anyMatch(each -> each != own);
+    }
+
+    @Override
+    public void writeOriginal(JsonOutput out) throws IOException {
+      out.writeBase64(body, from, to);
+    }
+
+    @Override
+    public void writeUnknown(JsonOutput out) throws IOException {
+      // Readers refuse a whole log for one line that is too deep. The original is kept in any case.
+      if (!scanner.isShallow(from, to, OtlpRecords.DEPTH_MAX)) {
+        out.write("null");
+      } else {
+        out.writeValue(body, from, to);
+      }
     }
 
     private void visitArray(Visitor visitor) throws IOException {

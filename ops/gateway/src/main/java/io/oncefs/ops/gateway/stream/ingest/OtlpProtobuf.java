@@ -4,16 +4,13 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads OTLP's binary encoding. */
 final class OtlpProtobuf implements OtlpValue {
-  /** A multiple of 3, so that only the last step of Base64 has padding. */
-  private static final int STEP_BYTES = 3 << 10;
+  private static final int STEP_BYTES = 4 << 10;
 
   private final OtlpField field;
   private final byte[] body;
@@ -31,7 +28,7 @@ final class OtlpProtobuf implements OtlpValue {
     OtlpValue request = new OtlpProtobuf(OtlpField.RESOURCE_LOGS, body, 0, body.length);
     // Unknown fields are skipped, so any other message would be acknowledged and dropped.
     try {
-      if (body.length > 0 && request.read(List.of(OtlpField.RESOURCE_LOGS)).isEmpty()) {
+      if (body.length > 0 && request.read(List.of(OtlpField.RESOURCE_LOGS)).values().isEmpty()) {
         throw OtlpField.RESOURCE_LOGS.malformed();
       }
     } catch (OtlpFault fault) {
@@ -46,7 +43,8 @@ final class OtlpProtobuf implements OtlpValue {
   }
 
   @Override
-  public void forFields(List<OtlpField> fields, Visitor visitor) throws IOException {
+  public boolean forFields(List<OtlpField> fields, Visitor visitor) throws IOException {
+    boolean hasOthers = false;
     CodedInputStream in = open();
     try {
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -66,6 +64,7 @@ final class OtlpProtobuf implements OtlpValue {
           in.skipRawBytes(length);
         }
         OtlpField found = find(fields, tag);
+        hasOthers |= found == null;
         if (found != null) {
           visitor.visit(new OtlpProtobuf(found, body, start, from + in.getTotalBytesRead()));
         }
@@ -73,6 +72,7 @@ final class OtlpProtobuf implements OtlpValue {
     } catch (InvalidProtocolBufferException malformed) {
       throw field.malformed();
     }
+    return hasOthers;
   }
 
   /** Refuses a field of another type. Only that tells spans and metrics from log records. */
@@ -98,8 +98,8 @@ final class OtlpProtobuf implements OtlpValue {
   }
 
   @Override
-  public void forElements(OtlpField repeated, Visitor visitor) throws IOException {
-    forFields(List.of(repeated), visitor);
+  public boolean forElements(OtlpField repeated, Visitor visitor) throws IOException {
+    return forFields(List.of(repeated), visitor);
   }
 
   @Override
@@ -120,17 +120,25 @@ final class OtlpProtobuf implements OtlpValue {
   public void writeText(JsonOutput out) throws IOException {
     if (field.type == OtlpField.Type.STRING) {
       out.writeString(body, from, to);
-      return;
+    } else if (field.type == OtlpField.Type.ID) {
+      out.write("\"");
+      for (int at = from; at < to; at += STEP_BYTES) {
+        out.write(HexFormat.of().formatHex(body, at, Math.min(to, at + STEP_BYTES)));
+      }
+      out.write("\"");
+    } else {
+      writeOriginal(out);
     }
-    out.write("\"");
-    for (int at = from; at < to; at += STEP_BYTES) {
-      byte[] step = Arrays.copyOfRange(body, at, Math.min(to, at + STEP_BYTES));
-      out.write(
-          field.type == OtlpField.Type.ID
-              ? HexFormat.of().formatHex(step)
-              : Base64.getEncoder().encodeToString(step));
-    }
-    out.write("\"");
+  }
+
+  @Override
+  public void writeOriginal(JsonOutput out) throws IOException {
+    out.writeBase64(body, from, to);
+  }
+
+  @Override
+  public void writeUnknown(JsonOutput out) throws IOException {
+    out.write("null");
   }
 
   private CodedInputStream open() {

@@ -7,19 +7,20 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes each log record of an OTLP request as one JSON object, with its resource and its scope. A
  * fault leaves out the smallest part that has it, which is usually one record.
+ *
+ * <p>If a record, a resource or a scope has unknown fields or invalid text, the line also has it as
+ * it was sent. So nothing is dropped without a report.
  */
 final class OtlpRecords {
-  private static final int DEPTH_MAX = 100;
+  static final int DEPTH_MAX = 100;
 
   /** The resource and the scope are held in memory, and repeated in every line. */
   private static final int SHARED_BYTES_MAX = 256 << 10;
@@ -38,6 +39,7 @@ final class OtlpRecords {
           OtlpField.SEVERITY_NUMBER,
           OtlpField.EVENT_NAME,
           OtlpField.BODY,
+          OtlpField.ATTRIBUTES,
           OtlpField.TRACE_ID,
           OtlpField.SPAN_ID,
           OtlpField.FLAGS,
@@ -58,8 +60,12 @@ final class OtlpRecords {
   /** Whether the current object or array has a member, so that the next one needs a comma. */
   private boolean needsComma;
 
+  private final int earlierReplacements;
+  private boolean skippedFields;
+
   private OtlpRecords(JsonOutput out, boolean needsComma) {
     this.out = out;
+    this.earlierReplacements = out.replacements();
     this.needsComma = needsComma;
   }
 
@@ -78,16 +84,31 @@ final class OtlpRecords {
 
   static void write(OtlpValue request, LineOutput lines) throws IOException {
     try {
-      forEach(request, OtlpField.RESOURCE_LOGS, lines, each -> writeResourceLogs(each, lines));
+      forEach(
+          request,
+          OtlpField.RESOURCE_LOGS,
+          lines,
+          each -> writeResourceLogs(each, lines),
+          request.read(List.of(OtlpField.RESOURCE_LOGS)));
     } catch (OtlpFault fault) {
       lines.reject(fault);
     }
   }
 
-  /** An element whose records cannot even be found counts as one rejected record. */
+  /**
+   * An element whose records cannot even be found counts as one rejected record. So does a message
+   * whose unknown fields may hold records, as when a hand-written request lacks a level.
+   *
+   * @param fields all known fields of the owner
+   */
   private static void forEach(
-      OtlpValue owner, OtlpField repeated, LineOutput lines, OtlpValue.Visitor visitor)
+      OtlpValue owner,
+      OtlpField repeated,
+      LineOutput lines,
+      OtlpValue.Visitor visitor,
+      OtlpValue.Fields fields)
       throws IOException {
+    long before = lines.seen();
     owner.forElements(
         repeated,
         each -> {
@@ -97,6 +118,13 @@ final class OtlpRecords {
             lines.reject(fault);
           }
         });
+    if (fields.hasOthers() && (lines.seen() == before || owner.hasMisplacedLevel(repeated))) {
+      lines.reject(
+          new OtlpFault(
+              "an OTLP message has unknown fields where "
+                  + repeated.jsonName
+                  + " belongs; records must be in resourceLogs, scopeLogs and logRecords"));
+    }
   }
 
   private static Shared share(String what, Members members) throws IOException {
@@ -110,21 +138,26 @@ final class OtlpRecords {
   }
 
   private static void writeResourceLogs(OtlpValue logs, LineOutput lines) throws IOException {
-    OtlpValue value = logs.read(List.of(OtlpField.RESOURCE)).get(OtlpField.RESOURCE);
+    OtlpValue.Fields fields =
+        logs.read(List.of(OtlpField.RESOURCE, OtlpField.SCOPE_LOGS, OtlpField.SCHEMA_URL));
+    OtlpValue value = fields.get(OtlpField.RESOURCE);
     Shared resource =
         share(
             "a resource",
             to -> {
               if (value != null) {
-                to.attributes("resource", value, OtlpField.RESOURCE_ATTRIBUTES);
+                to.resource(value);
               }
             });
-    forEach(logs, OtlpField.SCOPE_LOGS, lines, each -> writeScopeLogs(each, resource, lines));
+    forEach(
+        logs, OtlpField.SCOPE_LOGS, lines, each -> writeScopeLogs(each, resource, lines), fields);
   }
 
   private static void writeScopeLogs(OtlpValue logs, Shared resource, LineOutput lines)
       throws IOException {
-    OtlpValue value = logs.read(List.of(OtlpField.SCOPE)).get(OtlpField.SCOPE);
+    OtlpValue.Fields fields =
+        logs.read(List.of(OtlpField.SCOPE, OtlpField.LOG_RECORDS, OtlpField.SCHEMA_URL));
+    OtlpValue value = fields.get(OtlpField.SCOPE);
     Shared scope =
         share(
             "a scope",
@@ -137,7 +170,8 @@ final class OtlpRecords {
         logs,
         OtlpField.LOG_RECORDS,
         lines,
-        each -> writeLine(each, List.of(resource, scope), lines));
+        each -> writeLine(each, List.of(resource, scope), lines),
+        fields);
   }
 
   /** A line cannot be taken back, so a draft finds the faults first. */
@@ -164,17 +198,50 @@ final class OtlpRecords {
     lines.endRecord();
   }
 
+  private void resource(OtlpValue resource) throws IOException {
+    read(
+        resource,
+        List.of(
+            OtlpField.RESOURCE_ATTRIBUTES,
+            OtlpField.RESOURCE_DROPPED_COUNT,
+            OtlpField.ENTITY_REFS));
+    attributes("resource", resource, OtlpField.RESOURCE_ATTRIBUTES);
+    keepIfIncomplete("oncefs.resource_base64", resource);
+  }
+
   private void scope(OtlpValue scope) throws IOException {
-    Map<OtlpField, OtlpValue> fields =
-        scope.read(List.of(OtlpField.SCOPE_NAME, OtlpField.SCOPE_VERSION));
+    OtlpValue.Fields fields =
+        read(
+            scope,
+            List.of(
+                OtlpField.SCOPE_NAME,
+                OtlpField.SCOPE_VERSION,
+                OtlpField.SCOPE_ATTRIBUTES,
+                OtlpField.SCOPE_DROPPED_COUNT));
     text("scope_name", fields.get(OtlpField.SCOPE_NAME));
     text("scope_version", fields.get(OtlpField.SCOPE_VERSION));
     attributes("scope_attributes", scope, OtlpField.SCOPE_ATTRIBUTES);
+    keepIfIncomplete("oncefs.scope_base64", scope);
+  }
+
+  /** Reads all known fields of a message, and notes whether it has others. */
+  private OtlpValue.Fields read(OtlpValue message, List<OtlpField> known) throws IOException {
+    OtlpValue.Fields fields = message.read(known);
+    skippedFields |= fields.hasOthers();
+    return fields;
+  }
+
+  /** Adds a message as it was sent, unless the members that were written have all of it. */
+  private void keepIfIncomplete(String name, OtlpValue message) throws IOException {
+    if (skippedFields || names.hasReplaced() || out.replacements() != earlierReplacements) {
+      name(name);
+      message.writeOriginal(out);
+    }
   }
 
   /** Writes the members of a record. Except for the body, empty ones are left out. */
   private void logRecord(OtlpValue record) throws IOException {
-    Map<OtlpField, OtlpValue> fields = record.read(OF_RECORD);
+    OtlpValue.Fields fields = read(record, OF_RECORD);
     long nanos = numberOf(fields.get(OtlpField.TIME));
     long observedNanos = numberOf(fields.get(OtlpField.OBSERVED_TIME));
     time("time", nanos == 0 ? observedNanos : nanos);
@@ -189,6 +256,7 @@ final class OtlpRecords {
     text("trace_id", fields.get(OtlpField.TRACE_ID));
     text("span_id", fields.get(OtlpField.SPAN_ID));
     integer("flags", fields.get(OtlpField.FLAGS));
+    keepIfIncomplete(JsonOutput.ORIGINAL, record);
   }
 
   private static long numberOf(@Nullable OtlpValue value) throws IOException {
@@ -238,31 +306,44 @@ final class OtlpRecords {
     return MemberNames.distinct(keys);
   }
 
-  private void object(OtlpValue owner, OtlpField repeated, Deque<String> keys, int depth)
+  /** Writes a list of keys and values, and returns whether its owner has other fields. */
+  private boolean object(OtlpValue owner, OtlpField repeated, Deque<String> keys, int depth)
       throws IOException {
     open("{");
-    owner.forElements(
-        repeated,
-        each -> {
-          separate();
-          byte[] key = keys.remove().getBytes(UTF_8);
-          out.writeString(key, 0, key.length);
-          out.write(":");
-          anyValue(each.read(List.of(OtlpField.VALUE)).get(OtlpField.VALUE), depth);
-        });
+    boolean hasOthers =
+        owner.forElements(
+            repeated,
+            each -> {
+              separate();
+              byte[] key = keys.remove().getBytes(UTF_8);
+              out.writeString(key, 0, key.length);
+              out.write(":");
+              anyValue(
+                  read(each, List.of(OtlpField.KEY, OtlpField.VALUE)).get(OtlpField.VALUE), depth);
+            });
     close("}");
+    return hasOthers;
   }
 
   private void anyValue(@Nullable OtlpValue any, int depth) throws IOException {
     if (depth > DEPTH_MAX) {
       throw new OtlpFault("a value is nested more than " + DEPTH_MAX + " levels deep");
     }
-    Collection<OtlpValue> set = any == null ? List.of() : any.read(OF_VALUE).values();
-    if (set.isEmpty()) {
+    if (any == null) {
       out.write("null");
       return;
     }
-    OtlpValue value = set.iterator().next().widened();
+    OtlpValue.Fields fields = read(any, OF_VALUE);
+    if (fields.values().isEmpty()) {
+      if (fields.hasOthers()) {
+        any.writeUnknown(out);
+      } else {
+        out.write("null");
+      }
+      return;
+    }
+    skippedFields |= fields.values().size() > 1;
+    OtlpValue value = fields.values().values().iterator().next().widened();
     switch (value.field()) {
       case BOOL_VALUE -> out.write(Boolean.toString(value.number() != 0));
       case INT_VALUE -> out.write(Long.toString(value.number()));
@@ -272,16 +353,21 @@ final class OtlpRecords {
       }
       case ARRAY_VALUE -> {
         open("[");
-        value.forElements(
-            OtlpField.VALUES,
-            each -> {
-              separate();
-              anyValue(each, depth + 1);
-            });
+        boolean hasOthers =
+            value.forElements(
+                OtlpField.VALUES,
+                each -> {
+                  separate();
+                  anyValue(each, depth + 1);
+                });
+        skippedFields |= hasOthers;
         close("]");
       }
-      case KVLIST_VALUE ->
-          object(value, OtlpField.VALUES, keysOf(value, OtlpField.VALUES), depth + 1);
+      case KVLIST_VALUE -> {
+        boolean hasOthers =
+            object(value, OtlpField.VALUES, keysOf(value, OtlpField.VALUES), depth + 1);
+        skippedFields |= hasOthers;
+      }
       default -> value.writeText(out);
     }
   }

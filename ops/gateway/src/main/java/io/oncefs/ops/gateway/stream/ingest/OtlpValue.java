@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message or the value of a field, in either encoding of OTLP. It is a view of the body, because
@@ -19,12 +20,17 @@ interface OtlpValue {
   OtlpField field();
 
   /**
-   * Visits the named fields of a message in the order of the body. They must not be repeated ones.
+   * Visits the named fields of a message in the order of the body. A repeated one may be visited as
+   * a whole.
+   *
+   * @return whether the message has any other field
    */
-  void forFields(List<OtlpField> fields, Visitor visitor) throws IOException;
+  boolean forFields(List<OtlpField> fields, Visitor visitor) throws IOException;
 
-  /** Visits the elements of a repeated field of a message. */
-  void forElements(OtlpField repeated, Visitor visitor) throws IOException;
+  /**
+   * Visits the elements of a repeated field, and returns whether the message has any other field.
+   */
+  boolean forElements(OtlpField repeated, Visitor visitor) throws IOException;
 
   /** Returns an integer, 0 or 1 for a boolean, or the bits of a double. */
   long number() throws IOException;
@@ -40,10 +46,32 @@ interface OtlpValue {
   /** Writes a string, bytes or an id as a JSON string. */
   void writeText(JsonOutput out) throws IOException;
 
+  /** Whether a message has a field with the name of a level other than its own. */
+  default boolean hasMisplacedLevel(OtlpField own) throws IOException {
+    return false;
+  }
+
+  /** Writes the value as it was sent, in Base64. */
+  void writeOriginal(JsonOutput out) throws IOException;
+
+  /** Writes a message of unknown fields as the JSON object that it is, or else as null. */
+  void writeUnknown(JsonOutput out) throws IOException;
+
+  /**
+   * Some of the fields of a message.
+   *
+   * @param hasOthers whether the message has further fields
+   */
+  record Fields(Map<OtlpField, OtlpValue> values, boolean hasOthers) {
+    @Nullable OtlpValue get(OtlpField field) {
+      return values.get(field);
+    }
+  }
+
   /** Returns those of the named fields that a message has. */
-  default Map<OtlpField, OtlpValue> read(List<OtlpField> fields) throws IOException {
+  default Fields read(List<OtlpField> fields) throws IOException {
     Map<OtlpField, OtlpValue> values = new EnumMap<>(OtlpField.class);
-    forFields(fields, each -> values.put(each.field(), each));
-    return values;
+    boolean hasOthers = forFields(fields, each -> values.put(each.field(), each));
+    return new Fields(values, hasOthers);
   }
 }

@@ -3,11 +3,12 @@ package io.oncefs.ops.gateway.stream.ingest;
 import java.io.IOException;
 
 /**
- * Divides a body of JSON or text into records. What is not valid JSON becomes the message of an
- * object, because table readers fail on a line that is only a string.
+ * Divides a body of JSON or text into records. What is not a JSON object becomes the message of
+ * one, because table readers fail on any other line.
  */
 final class TextRecords {
   private static final String MESSAGE = "{\"message\":";
+  private static final byte[] END = {'}'};
 
   /** Takes the range of a record. */
   private interface Visitor {
@@ -128,20 +129,25 @@ final class TextRecords {
       hadOtlp = true;
       return;
     }
+    int replacements = out.replacements();
     if (!valid || scanner.wasTooDeep()) {
-      writeMessage(from, to);
+      beginMessage(from, to);
       if (sentAsJson) {
         out.countInvalid();
       }
-    } else if (body[start] == '{' || !conversion.onlyObjects()) {
-      writeValue(start, end);
+    } else if (body[start] == '{') {
+      writeValue(start, end - 1);
     } else if (body[start] == '"') {
       out.write(MESSAGE);
       writeValue(start, end);
-      out.write("}");
     } else {
-      writeMessage(start, end);
+      beginMessage(start, end);
     }
+    if (out.replacements() != replacements) {
+      out.write(",\"" + JsonOutput.ORIGINAL + "\":");
+      out.writeBase64(body, from, to);
+    }
+    out.write(END);
     out.endRecord();
   }
 
@@ -185,10 +191,9 @@ final class TextRecords {
     }
   }
 
-  private void writeMessage(int from, int to) throws IOException {
+  private void beginMessage(int from, int to) throws IOException {
     out.write(MESSAGE);
     out.writeString(body, from, to);
-    out.write("}");
   }
 
   private int valueEnd(int from) {

@@ -37,7 +37,7 @@ final class Bodies {
             body,
             ContentEncoding.parse(encoding),
             format == BodyFormat.OTLP_PROTOBUF ? null : parsed.charset()),
-        new Conversion(format, url.contains("/v1/logs"), url.contains("objects=true")));
+        new Conversion(format, url.contains("/v1/logs")));
   }
 
   /**

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -100,15 +102,36 @@ class ConvertedBodyTest {
     }
   }
 
+  /** Returns the object that a valid JSON value is stored as. */
+  private static String object(String json) {
+    String value = json.replaceAll("\\A[ \t\r\n]+|[ \t\r\n]+\\z", "");
+    return value.startsWith("{")
+        ? compact(value)
+        : value.startsWith("\"") ? "{\"message\":" + value + "}" : message(value);
+  }
+
+  private static String withOriginal(String object, byte[] sent) {
+    return object.substring(0, object.length() - 1)
+        + ",\"oncefs.base64\":\""
+        + Base64.getEncoder().encodeToString(sent)
+        + "\"}";
+  }
+
   private static List<String> model(byte[] body, String type) {
-    return Stream.of(new String(body, UTF_8).split("\n", -1))
-        .map(line -> line.replaceAll("\\A\uFEFF|\r\\z", ""))
-        .filter(line -> !line.matches("[ \t\r]*"))
-        .map(line ->
+    List<String> records = new ArrayList<>();
+    for (String each : new String(body, ISO_8859_1).split("\n", -1)) {
+      byte[] sent = each.replaceAll("\\Aï»¿|\r\\z", "").getBytes(ISO_8859_1);
+      String line = new String(sent, UTF_8);
+      if (!line.matches("[ \t\r]*")) {
+        String object =
             isJson(line) && (type.equals(NDJSON) || line.strip().startsWith("{"))
-                ? compact(line)
-                : message(line))
-        .toList();
+                ? object(line)
+                : message(line);
+        records.add(
+            Arrays.equals(sent, line.getBytes(UTF_8)) ? object : withOriginal(object, sent));
+      }
+    }
+    return records;
   }
 
   /** Joins pieces, and checks that only overlong records have them. */
@@ -171,17 +194,34 @@ class ConvertedBodyTest {
               ? "[" + blank + String.join("," + blank, values) + blank + "]"
               : String.join(blank, values);
       assertEquals(
-          values.stream().map(ConvertedBodyTest::compact).toList(),
+          values.stream().map(ConvertedBodyTest::object).toList(),
           lines(pick(random, "", "\uFEFF") + blank + body + blank, JSON),
           "seed " + seed);
     }
   }
 
   @Test
-  void halfASurrogatePairIsReplaced() throws IOException {
+  void halfASurrogatePairIsReplacedAndTheOriginalKept() throws IOException {
+    String sent = "{\"a\":[\"\\ud83d\",\"\\uD83D\\ud83d\\uDE00\\udc80\\\\ud83d\"]}";
     assertEquals(
-        List.of("[\"\uFFFD\",\"\uFFFD\\ud83d\\uDE00\uFFFD\\\\ud83d\"]"),
-        lines("[\"\\ud83d\",\"\\uD83D\\ud83d\\uDE00\\udc80\\\\ud83d\"]", NDJSON));
+        List.of(
+            withOriginal(
+                "{\"a\":[\"\uFFFD\",\"\uFFFD\\ud83d\\uDE00\uFFFD\\\\ud83d\"]}",
+                sent.getBytes(UTF_8))),
+        lines(sent, NDJSON));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "; charset=us-ascii", "; charset=shift_jis"})
+  void bytesThatAreInvalidInTheCharacterSetAreKept(String parameter) throws IOException {
+    byte[] sent = "city=K\u00FF!".getBytes(ISO_8859_1);
+    assertEquals(
+        List.of(withOriginal(message("city=K\uFFFD!"), sent)), lines(sent, TEXT + parameter));
+  }
+
+  @Test
+  void invalidUtf16IsRefused() {
+    assertEquals(400, refusal(HexFormat.of().parseHex("fffe610000d86100"), TEXT, null));
   }
 
   @Test
@@ -193,7 +233,7 @@ class ConvertedBodyTest {
           new RecordCounts(3, 1, 0, 0), convert(body.getBytes(UTF_8), JSON, null).counts());
     }
     assertEquals(List.of(message("[1,")), lines("[1,", JSON));
-    assertEquals(List.of("[1]", "[2]"), lines("[1]\n[2]", JSON));
+    assertEquals(List.of(message("[1]"), message("[2]")), lines("[1]\n[2]", JSON));
   }
 
   @ParameterizedTest
@@ -298,14 +338,13 @@ class ConvertedBodyTest {
   }
 
   @Test
-  void onRequestEveryLineIsAnObject() throws IOException {
+  void everyLineIsAnObject() throws IOException {
     List<String> expected =
         List.of(message("404"), message("a"), message("[1, 2]"), message("null"), "{}");
     for (String body : List.of("404\n\"a\"\n[1, 2]\nnull\n{}", "[404,\"a\",[1, 2],null,{}]")) {
-      assertEquals(
-          expected, lines(convert(body.getBytes(UTF_8), JSON, null, "?objects=true"), 1_000));
+      assertEquals(expected, lines(body, JSON));
     }
-    assertEquals(List.of("404"), lines("404", NDJSON));
+    assertEquals(List.of(message("404")), lines("404", NDJSON));
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -152,7 +153,7 @@ class OtlpRecordsTest {
     line.values().removeIf(Map.of()::equals);
     Message body = new Message();
     line.put("body", fill(body, random, 0));
-    record.add(5, "body", body).add(99, "unknown", "x").add(3, "severityText", "");
+    record.add(5, "body", body).add(3, "severityText", "");
     if (random.nextBoolean()) {
       record
           .add(
@@ -402,5 +403,61 @@ class OtlpRecordsTest {
       assertEquals(1, body.counts().rejected());
     }
     assertEquals(400, refusal("{\n\"resourceLogs\": [\n".getBytes(UTF_8), JSON, null));
+  }
+
+  private static JsonNode onlyLine(Message request, String type) throws IOException {
+    List<String> lines = Bodies.lines(request.encode(type), type);
+    assertEquals(1, lines.size());
+    return JACKSON.readTree(lines.get(0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {JSON, PROTOBUF})
+  void aPartWithUnknownFieldsIsAlsoStoredAsItWasSent(String type) throws IOException {
+    Message plain = new Message().add(99, "message", "card declined");
+    Message record = new Message().add(5, "body", plain);
+    JsonNode line = onlyLine(request(plain, List.of(record)), type);
+
+    assertEquals(
+        Base64.getEncoder().encodeToString(record.encode(type)),
+        line.get("oncefs.base64").asString());
+    assertEquals(
+        Base64.getEncoder().encodeToString(plain.encode(type)),
+        line.get("oncefs.resource_base64").asString());
+    assertEquals(
+        type.equals(JSON) ? "{\"message\":\"card declined\"}" : "null",
+        line.get("body").toString());
+  }
+
+  @Test
+  void aRecordWithInvalidTextIsAlsoStoredAsItWasSent() throws IOException {
+    byte[] latin1 = {'K', (byte) 0xF6};
+    for (Message record :
+        List.of(
+            new Message().add(5, "body", new Message().add(1, "stringValue", latin1, "")),
+            new Message().add(6, "attributes", List.of(new Message().add(1, "key", latin1, ""))))) {
+      assertEquals(
+          Base64.getEncoder().encodeToString(record.encode(PROTOBUF)),
+          onlyLine(request(new Message(), List.of(record)), PROTOBUF)
+              .get("oncefs.base64")
+              .asString());
+    }
+  }
+
+  @Test
+  void recordsAtTheWrongLevelAreReported() throws IOException {
+    String record = "{\"body\":{\"stringValue\":\"a\"}}";
+    for (String each :
+        List.of(
+            "{\"logRecords\":[%s]}",
+            "%s", "{\"scopeLogs\":[%s]}", "{\"scopeLogs\":[{\"records\":[%s]}]}")) {
+      String request = "{\"resourceLogs\":[" + each.formatted(record) + "]}";
+      assertEquals(400, Bodies.refusal(request.getBytes(UTF_8), JSON, null), each);
+    }
+    String mixed =
+        "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[%1$s]}],\"logRecords\":[%1$s]}]}"
+            .formatted(record);
+    assertEquals(
+        new RecordCounts(1, 0, 0, 1), Bodies.convert(mixed.getBytes(UTF_8), JSON, null).counts());
   }
 }

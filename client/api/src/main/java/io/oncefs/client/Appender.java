@@ -77,6 +77,11 @@ public final class Appender implements AutoCloseable {
   /** Whether any future was returned. Only then does a flush wait for callbacks. */
   private volatile boolean returnedFutures;
 
+  /** Null unless it marks its file as in use. */
+  private volatile InUseMarks.@Nullable Use use;
+
+  private final AtomicReference<@Nullable Runnable> endUse = new AtomicReference<>();
+
   Appender(
       ClusterSession cluster,
       FileId file,
@@ -311,6 +316,15 @@ public final class Appender implements AutoCloseable {
   /** Ends the writer's session at once, and fails the pending records. */
   void end() {
     cluster.close(session);
+    Runnable release = endUse.getAndSet(null);
+    if (release != null) {
+      release.run();
+    }
+  }
+
+  void keepInUse(InUseMarks.Use marked, Runnable release) {
+    use = marked;
+    endUse.set(release);
   }
 
   FileId file() {
@@ -319,6 +333,10 @@ public final class Appender implements AutoCloseable {
 
   /** Reserves buffer space for the bytes, and waits for it if necessary. */
   private Slice reserve(Slice bytes) throws OnceFsException {
+    InUseMarks.Use marked = use;
+    if (marked != null && bytes.length() > 0) {
+      marked.onGrowth();
+    }
     try {
       if (!budget.acquire(bytes.length(), ByteBudget.nanos(maxBlock))) {
         throw new Unavailable(

@@ -16,6 +16,7 @@ public final class AppenderBuilder {
   private @Nullable String writer;
   private @Nullable ReusableWriter reused;
   private boolean create = true;
+  private boolean marksInUse = true;
 
   AppenderBuilder(
       AppenderFactory appenders, AppenderFactory.Target target, AppenderSettings settings) {
@@ -100,6 +101,15 @@ public final class AppenderBuilder {
   }
 
   /**
+   * Sets whether the open appender keeps a retention from {@linkplain Retention#deletesEmptied
+   * deleting} its file. The default is true. Pass false for an appender that is only cached.
+   */
+  public AppenderBuilder marksInUse(boolean marks) {
+    this.marksInUse = marks;
+    return this;
+  }
+
+  /**
    * Opens the appender. A finished file can be opened under a name that it knows, to repeat or
    * resolve earlier appends.
    *
@@ -113,8 +123,10 @@ public final class AppenderBuilder {
    * @throws LimitExceeded if the name is new and the file has too many writers
    */
   public Appender open() throws OnceFsException {
-    return reused == null
-        ? appenders.open(target, create, writer, settings)
-        : appenders.reopen(target, create, reused, settings);
+    Appender appender =
+        reused == null
+            ? appenders.open(target, create, writer, settings)
+            : appenders.reopen(target, create, reused, settings);
+    return marksInUse ? appenders.markInUse(appender) : appender;
   }
 }

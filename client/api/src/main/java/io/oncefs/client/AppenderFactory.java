@@ -7,6 +7,7 @@ import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.file.FileStatus.Access;
+import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DaemonPool;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ final class AppenderFactory implements AutoCloseable {
   private final AppenderSettings defaults;
   private final FaultHandler faults;
   private final CallbackThreads callbacks;
+  private final InUseMarks inUse;
   private final ExecutorService nestedCallbacks =
       DaemonPool.of("oncefs-beside-callbacks", NESTED_THREADS_MAX);
 
@@ -47,7 +49,9 @@ final class AppenderFactory implements AutoCloseable {
       ClusterSession session,
       NamespaceClient namespace,
       AppenderSettings defaults,
-      FaultHandler faults) {
+      FaultHandler faults,
+      Clock clock) {
+    this.inUse = new InUseMarks(session, namespace, clock);
     this.session = session;
     this.namespace = namespace;
     this.defaults = defaults;
@@ -111,6 +115,13 @@ final class AppenderFactory implements AutoCloseable {
         });
   }
 
+  /** Marks an appender's file as in use until the appender is closed. */
+  Appender markInUse(Appender appender) {
+    FileId file = appender.file();
+    appender.keepInUse(inUse.add(file), () -> inUse.remove(file));
+    return appender;
+  }
+
   static void requireWritable(FileStatus status) throws OnceFsException {
     if (status.access() == Access.SNAPSHOT) {
       throw new ReadOnly(status.path() + " is in a snapshot, which is read-only");
@@ -160,6 +171,7 @@ final class AppenderFactory implements AutoCloseable {
    */
   @Override
   public void close() {
+    inUse.close();
     callbacks.shutdown();
     nestedCallbacks.shutdown();
   }

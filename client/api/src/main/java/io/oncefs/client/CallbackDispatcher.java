@@ -2,6 +2,7 @@ package io.oncefs.client;
 
 import io.oncefs.client.flow.Callback;
 import io.oncefs.client.flow.CompletionQueue;
+import io.oncefs.client.flow.Interrupts;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.runtime.FaultHandler;
 import java.util.ArrayList;
@@ -78,7 +79,8 @@ final class CallbackDispatcher {
    * Reserves a slot like {@link #tryAcquire}, but waits for it. Returns false after the timeout.
    */
   boolean acquire(long waitNanos) throws InterruptedException {
-    return tryAcquire() || slots.tryAcquire(waitNanos, TimeUnit.NANOSECONDS);
+    return tryAcquire()
+        || Interrupts.await(() -> slots.tryAcquire(waitNanos, TimeUnit.NANOSECONDS));
   }
 
   void release() {

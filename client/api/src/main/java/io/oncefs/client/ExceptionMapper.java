@@ -2,6 +2,7 @@ package io.oncefs.client;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failures;
+import io.oncefs.client.flow.Interrupts;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.protocol.file.TreeLock;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ final class ExceptionMapper {
   /** Waits for an operation on the file that was opened by this path, which a denial then names. */
   static <T> T await(CompletableFuture<T> future, String path) throws OnceFsException {
     try {
-      return future.get();
+      return Interrupts.<T, ExecutionException>await(future::get);
     } catch (ExecutionException failed) {
       throw of(OperationFailed.failureOf(failed).naming(path));
     } catch (InterruptedException interrupted) {

@@ -79,7 +79,17 @@ public final class FileUpload implements AutoCloseable {
    * @throws IllegalStateException unless {@link #write} has succeeded
    */
   public FileInfo publish() throws IOException {
-    return publishIf(null);
+    return publishIf(file, null);
+  }
+
+  /**
+   * Like {@link #publish()}, but never in place of another file, even if the upload is to
+   * {@linkplain FileBuilder#overwrite overwrite}.
+   *
+   * @throws AlreadyExists if the path exists
+   */
+  public FileInfo publishIfAbsent() throws IOException {
+    return publishIf(file.withOverwrite(false), null);
   }
 
   /**
@@ -93,16 +103,17 @@ public final class FileUpload implements AutoCloseable {
     if (!file.overwrite()) {
       throw new IllegalStateException("only an upload that overwrites can have a condition");
     }
-    return publishIf(condition.condition());
+    return publishIf(file, condition.condition());
   }
 
-  private synchronized FileInfo publishIf(@Nullable Condition condition) throws IOException {
+  private synchronized FileInfo publishIf(NewFileSpec spec, @Nullable Condition condition)
+      throws IOException {
     requireOpen();
     if (!written) {
       throw new IllegalStateException("the upload has no complete content");
     }
     Slice content = small;
-    FileInfo published = content == null ? null : uploader.putSmall(file, content, condition);
+    FileInfo published = content == null ? null : uploader.putSmall(spec, content, condition);
     if (published == null) {
       if (content != null) {
         FileUploader.Temporary created = stage();
@@ -111,7 +122,7 @@ public final class FileUpload implements AutoCloseable {
         uploader.fill(file, created, content, InputStream.nullInputStream());
         written = true;
       }
-      published = uploader.rename(file, Objects.requireNonNull(staged), condition);
+      published = uploader.rename(spec, Objects.requireNonNull(staged), condition);
     }
     staged = null;
     closed = true;

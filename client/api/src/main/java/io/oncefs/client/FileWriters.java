@@ -55,6 +55,16 @@ public final class FileWriters {
     return all;
   }
 
+  /**
+   * Returns the writers as of the seal of the file's last chunk, or none if that chunk is open.
+   * Unlike {@link #list}, it opens no chunk.
+   */
+  public List<WriterInfo> listIfSealed() throws OnceFsException {
+    return ExceptionMapper.await(session.writersIfSealed(file), path).stream()
+        .map(FileWriters::info)
+        .toList();
+  }
+
   /** Returns the writer with this name, or empty if the file has none. */
   public Optional<WriterInfo> find(String name) throws OnceFsException {
     WriterRow row = row(name);

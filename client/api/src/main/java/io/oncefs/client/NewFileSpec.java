@@ -24,6 +24,20 @@ record NewFileSpec(
     @Nullable Integer mode,
     @Nullable Long maxUnacked,
     boolean endsRecord) {
+  NewFileSpec withOverwrite(boolean replaces) {
+    return new NewFileSpec(
+        path,
+        settings,
+        parents,
+        attributes,
+        contentAttribute,
+        replaces,
+        temporaryPath,
+        mode,
+        maxUnacked,
+        endsRecord);
+  }
+
   /** An attribute whose value is known once the content has been read. */
   record ContentAttribute(String name, Supplier<byte[]> value) {
     Attribute get() throws OnceFsException {

@@ -105,7 +105,8 @@ public final class OnceFs implements AutoCloseable {
     this.listing = new DirectoryLister(session);
     this.trash = new TrashClient(session);
     this.readers = new ReaderFactory(session, namespace, config.readAhead());
-    this.appenders = new AppenderFactory(session, namespace, config.appender(), host.faults());
+    this.appenders =
+        new AppenderFactory(session, namespace, config.appender(), host.faults(), host.clock());
     this.shared = new SharedAppenderCache(appenders, namespace, host.clock(), config.rebind());
     this.properties = new PropertyClient(session, namespace);
     this.security = new SecurityClient(session, namespace, host.entropy());
@@ -233,13 +234,14 @@ public final class OnceFs implements AutoCloseable {
 
   /**
    * Begins a transaction that commits at most once, however often the program is restarted. A
-   * sequence at or below the name's last committed one is a {@linkplain Transaction#isDuplicate
-   * duplicate}. An open transaction with the same name is aborted, but a prepared one is not.
+   * sequence that the name has committed is a {@linkplain Transaction#isDuplicate duplicate}, and
+   * takes bytes only for the same files. An open transaction with the same name is aborted, but a
+   * prepared one is not.
    *
    * @param name 1 to 255 bytes in UTF-8, without control characters; the masters never forget it
    * @param sequence from 1 to {@link Appender#SEQUENCE_MAX}; sequences may have gaps
    * @throws InvalidArgument if the name or the sequence is invalid
-   * @throws OutOfSequence if this sequence was aborted and a later one is committed
+   * @throws OutOfSequence if a later sequence is committed, and this one is not known to be
    * @throws RolledBack if a restore or a failover has taken back an earlier transaction that this
    *     client saw committed or prepared; continue after {@link Transactions#lastSequence}
    * @throws LimitExceeded if the cluster has 10,000 undecided transactions
@@ -638,7 +640,8 @@ public final class OnceFs implements AutoCloseable {
 
   /**
    * Creates a copy of a file that shares its chunks, so no data is copied. It has the same offsets,
-   * settings and attributes, but no writers. Both files can be changed independently afterwards.
+   * settings and attributes. It has the writers only if the source is in a snapshot. Both files can
+   * be changed independently afterwards.
    *
    * <p>The caller owns the clone, which has the mode of its source and the group of its directory.
    * If that would give a user more than the source does, it gets the source's group or a narrower

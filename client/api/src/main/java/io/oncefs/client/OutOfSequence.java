@@ -1,8 +1,8 @@
 package io.oncefs.client;
 
 /**
- * Thrown when a sequence was never recorded and the writer is already past it. The record was not
- * written.
+ * Thrown when a sequence was never recorded and the writer is already past it, or when a
+ * transaction's sequence was used for other files. Nothing was written.
  */
 public final class OutOfSequence extends OnceFsException {
   private static final long serialVersionUID = 1L;

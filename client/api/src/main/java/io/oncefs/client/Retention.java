@@ -12,8 +12,8 @@ import java.time.Duration;
  *     no limit
  * @param maxBytes how many of the newest bytes are kept; 0 for no limit
  * @param deletesEmptied whether a file whose bytes have all expired moves to the trash, together
- *     with the directories that this empties. The file then forgets its writers. It needs feature
- *     level 11.
+ *     with the directories that this empties. An open appender keeps its file. A deleted file
+ *     forgets its writers. It needs feature level 11.
  */
 public record Retention(Duration maxAge, long maxBytes, boolean deletesEmptied) {
   /**

@@ -92,4 +92,22 @@ public final class SharedWriter {
         };
     return new Result(outcome, result.offset(), result.lastSequence());
   }
+
+  /**
+   * Returns whether a sequence is recorded with these bytes, as far as their length and checksum
+   * tell. It appends nothing. A record counts even if it was truncated or trimmed since.
+   *
+   * @throws RecordTrimmed if the writer has reached the sequence, but the file no longer has its
+   *     record
+   */
+  public boolean hasRecorded(long sequence, byte[] bytes) throws OnceFsException {
+    try {
+      int checksum = Slice.of(bytes).crc32c();
+      return ExceptionMapper.await(session.find(sequence))
+          .filter(found -> found.length() == bytes.length && found.crc32c() == checksum)
+          .isPresent();
+    } catch (Truncated cut) {
+      throw new RecordTrimmed("the record of sequence " + sequence + " was cut off", sequence);
+    }
+  }
 }

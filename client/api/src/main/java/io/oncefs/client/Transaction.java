@@ -1,8 +1,10 @@
 package io.oncefs.client;
 
+import io.oncefs.client.core.Duplicates;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
 import io.oncefs.protocol.TransactionChange.SmallPart;
+import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.State;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,6 +51,12 @@ public final class Transaction implements AutoCloseable {
   private final long id;
   private final boolean duplicate;
 
+  /** The answer to the begin. For a duplicate, that is the earlier transaction. */
+  private final TransactionStatus begun;
+
+  /** Why the earlier transaction cannot stand for the bytes of this duplicate; null if it can. */
+  private @Nullable String mismatch;
+
   /** The last state that the masters reported. */
   private State state;
 
@@ -68,6 +76,7 @@ public final class Transaction implements AutoCloseable {
   Transaction(Transactions transactions, StagedParts parts, MasterReply.Transaction begun) {
     this.transactions = transactions;
     this.parts = parts;
+    this.begun = begun.status();
     this.id = begun.status().id();
     this.state = begun.status().state();
     this.duplicate = !begun.changed();
@@ -80,8 +89,9 @@ public final class Transaction implements AutoCloseable {
   }
 
   /**
-   * Returns whether this name and sequence were already prepared or committed. Appends are then
-   * ignored without being compared, and {@link #commit} completes the earlier transaction.
+   * Returns whether this name and sequence were already prepared or committed. Appends then only
+   * check that the earlier transaction has bytes for their files, and {@link #commit} completes it.
+   * The bytes themselves are not compared.
    */
   public boolean isDuplicate() {
     return duplicate;
@@ -94,6 +104,7 @@ public final class Transaction implements AutoCloseable {
    * @throws IsADirectory if the path is a directory
    * @throws FileFinished if the file is final
    * @throws LimitExceeded if the transaction would have too many files or bytes
+   * @throws OutOfSequence if the sequence was already used for other files
    */
   public void append(String path, byte[] bytes) throws OnceFsException {
     append(path, bytes, 0, bytes.length);
@@ -105,19 +116,24 @@ public final class Transaction implements AutoCloseable {
     Objects.checkFromIndexSize(offset, length, bytes.length);
     if (isAppendable()) {
       write(part(path), bytes, offset, length);
+    } else if (length > 0) {
+      requireRepeated(path);
     }
   }
 
   /**
    * Adds all bytes of a stream, like {@link #append(String, byte[])}. This is the way to make a
    * single append that is larger than a record or a chunk. The stream is not closed, and a
-   * {@linkplain #isDuplicate duplicate} does not read it.
+   * {@linkplain #isDuplicate duplicate} reads at most one byte of it.
    *
    * @throws IOException if the stream fails; the transaction is then aborted
    */
   public synchronized void append(String path, InputStream content) throws IOException {
     Objects.requireNonNull(content, "content");
     if (!isAppendable()) {
+      if (!Duplicates.hasBytesFor(begun, path) && content.read() >= 0) {
+        requireRepeated(path);
+      }
       return;
     }
     StagedParts.Part part = part(path);
@@ -135,8 +151,22 @@ public final class Transaction implements AutoCloseable {
     }
   }
 
-  synchronized boolean isCommitted() {
-    return result != null;
+  /** Whether the request that began it has also committed it. */
+  boolean wasCommittedAtOnce() {
+    return !duplicate && begun.state() == State.COMMITTED;
+  }
+
+  private void requireRepeated(String path) throws OnceFsException {
+    if (!Duplicates.hasBytesFor(begun, path)) {
+      mismatch = Duplicates.describeMismatch(begun, path);
+      requireNoMismatch();
+    }
+  }
+
+  private void requireNoMismatch() throws OnceFsException {
+    if (mismatch != null) {
+      throw new OutOfSequence(mismatch, transactions.lastCommitted(begun.name()));
+    }
   }
 
   private boolean isAppendable() throws TransactionAborted {
@@ -198,6 +228,7 @@ public final class Transaction implements AutoCloseable {
    */
   public synchronized long prepare(Duration timeout) throws OnceFsException {
     long millis = Transactions.millis(timeout);
+    requireNoMismatch();
     requireNotAbandoned();
     if (state == State.OPEN) {
       List<Long> written = finishParts();
@@ -224,6 +255,7 @@ public final class Transaction implements AutoCloseable {
    * @throws OutcomeUnknown if it may or may not be committed; commit again to find out
    */
   public synchronized CommitResult commit() throws OnceFsException {
+    requireNoMismatch();
     if (result == null) {
       CommitResult committed = decide();
       state = State.COMMITTED;

@@ -118,7 +118,7 @@ public final class Transactions {
     // A bad path must fail after the begin, so that the sequence is recorded as aborted.
     boolean sendable = contents.keySet().stream().allMatch(Transactions::isSendable);
     try (Transaction transaction = open(name, sequence, DEFAULT_TIMEOUT, sendable ? parts : null)) {
-      for (int i = 0; i < parts.size() && !transaction.isCommitted(); i++) {
+      for (int i = 0; i < parts.size() && !transaction.wasCommittedAtOnce(); i++) {
         transaction.append(parts.get(i).path(), parts.get(i).bytes().array());
       }
       return transaction.commit();
@@ -235,6 +235,15 @@ public final class Transactions {
     named.resumeAfter(checked(name), sequence);
   }
 
+  /** Like {@link #lastSequence}, but does not count as the producer's reading of it. */
+  long lastCommitted(String name) throws OnceFsException {
+    try {
+      return ask(new MasterRequest.GetLastCommit(name)).sequence();
+    } catch (NotFound none) {
+      return 0;
+    }
+  }
+
   private TransactionStatus ask(MasterRequest.Query query) throws OnceFsException {
     return ExceptionMapper.await(session.ask(query, MasterReply.Transaction.class)).status();
   }
@@ -346,6 +355,7 @@ public final class Transactions {
         status.createdMillis(),
         status.deadlineMillis(),
         status.parts().stream()
+            .filter(each -> !each.isOutline())
             .map(each ->
                 new TransactionPart(
                     each.path(), each.target().value(), each.offset(), each.length()))

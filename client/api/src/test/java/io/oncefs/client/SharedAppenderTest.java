@@ -30,7 +30,12 @@ class SharedAppenderTest {
   private final ClusterSession session = calls.session(config, SessionEvents.NONE);
   private final NamespaceClient namespace = new NamespaceClient(session);
   private final AppenderFactory appenders =
-      new AppenderFactory(session, namespace, config.appender(), DirectCalls.HOST.faults());
+      new AppenderFactory(
+          session,
+          namespace,
+          config.appender(),
+          DirectCalls.HOST.faults(),
+          DirectCalls.HOST.clock());
   private final SharedAppender shared = new SharedAppender(appenders.at(LOG), namespace, LOG);
 
   @AfterEach

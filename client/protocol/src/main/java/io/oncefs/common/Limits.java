@@ -120,6 +120,9 @@ public final class Limits {
   /** How long a transaction may stay open, and how long it may stay prepared. */
   public static final long TRANSACTION_TIMEOUT_MILLIS_MAX = 7 * 86_400_000L;
 
+  /** Runs of consecutive commits to the same files that are remembered for a transaction name. */
+  public static final int TRANSACTION_RUNS_MAX = 10_000;
+
   /** The highest sequence of a transaction name. */
   public static final long TRANSACTION_SEQUENCE_MAX = 1L << 62;
 

@@ -169,4 +169,15 @@ public record ChunkInfo(
         && description.start() == start()
         && offsetInChunk() == 0;
   }
+
+  /**
+   * Whether it is part of a {@linkplain FileLayout#reinstatedLength reinstated prefix}, at the
+   * offsets where it was appended. A chunk of a transaction or a concat has moved, and has records
+   * of other writers.
+   */
+  public boolean isInheritedUpTo(long reinstatedLength) {
+    return !isOpen()
+        && end() <= reinstatedLength
+        && description.start() + offsetInChunk() == start();
+  }
 }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastChunk the last chunk that was appended to, whose writer table the next tail inherits;
  *     null if there is none. If it is sealed, it need not be the end of the file, nor part of the
  *     file at all.
+ * @param reinstatedLength how much of the file has come from a snapshot, together with the
+ *     snapshot's writers; {@link #NOT_REINSTATED} if it has only ever had its own writers
  */
 public record FileLayout(
     long firstOffset,
@@ -21,12 +23,30 @@ public record FileLayout(
     boolean finished,
     Truncations truncations,
     @Nullable ChunkInfo lastChunk,
-    Revisions revisions) {
+    Revisions revisions,
+    long reinstatedLength) {
+
+  public static final long NOT_REINSTATED = -1;
 
   /** The layout of a file that was only appended to, and ends with this chunk or is empty. */
   public static FileLayout endingWith(@Nullable ChunkInfo last) {
     return new FileLayout(
-        0, last == null ? 0 : last.end(), false, Truncations.NONE, last, Revisions.NONE);
+        0,
+        last == null ? 0 : last.end(),
+        false,
+        Truncations.NONE,
+        last,
+        Revisions.NONE,
+        NOT_REINSTATED);
+  }
+
+  public boolean isReinstated() {
+    return reinstatedLength != NOT_REINSTATED;
+  }
+
+  /** Whether an extent has records of the writers that the file has got from a snapshot. */
+  public boolean isInherited(ChunkInfo extent) {
+    return extent.isInheritedUpTo(reinstatedLength);
   }
 
   /** Returns the open chunk at the end of the file, or null if there is none. */
@@ -86,6 +106,7 @@ public record FileLayout(
   public record Cut(long number, long length) {}
 
   public FileLayout withLastChunk(ChunkInfo chunk) {
-    return new FileLayout(firstOffset, sealedLength, finished, truncations, chunk, revisions);
+    return new FileLayout(
+        firstOffset, sealedLength, finished, truncations, chunk, revisions, reinstatedLength);
   }
 }

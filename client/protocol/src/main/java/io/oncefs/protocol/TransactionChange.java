@@ -15,7 +15,9 @@ public sealed interface TransactionChange extends MasterRequest.Change {
 
   /**
    * Opens a transaction, and aborts an open one with the same name. If the sequence was prepared or
-   * committed before, the answer is that transaction.
+   * committed before, the answer is that transaction, with {@linkplain
+   * TransactionStatus.Part#outline outlines} of its parts if no more is kept. Any other sequence up
+   * to the name's last committed one is refused with {@code PRECONDITION_FAILED}.
    *
    * @param name empty for a transaction without a name, whose sequence is 0
    */

@@ -54,6 +54,20 @@ public record TransactionStatus(
   public record Part(
       FileId target, String path, FileId staged, long truncations, long offset, long length) {
 
+    /** Returns a part of which only this is known: it has appended some bytes to the file. */
+    public static Part outline(FileId target) {
+      return new Part(target, "", target, 0, -1, 0);
+    }
+
+    public boolean isOutline() {
+      return staged.equals(target);
+    }
+
+    /** Whether a prepared or committed transaction has bytes for the file. */
+    public boolean hasBytes() {
+      return length > 0 || isOutline();
+    }
+
     public Part at(String newPath) {
       return new Part(target, newPath, staged, truncations, offset, length);
     }

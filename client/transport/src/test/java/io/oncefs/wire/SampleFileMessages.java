@@ -139,12 +139,13 @@ final class SampleFileMessages {
             List.of(part),
             true,
             new FileLayout(
-                1, 40, true, Truncations.NONE.then(5).then(7), SampleValues.SEALED, REVISIONS),
+                1, 40, true, Truncations.NONE.then(5).then(7), SampleValues.SEALED, REVISIONS, 5),
             null),
         new MasterReply.Chunks(
             List.of(),
             true,
-            new FileLayout(0, 0, false, Truncations.NONE, null, Revisions.NONE),
+            new FileLayout(
+                0, 0, false, Truncations.NONE, null, Revisions.NONE, FileLayout.NOT_REINSTATED),
             null),
         new MasterReply.Page(List.of(SampleValues.STATUS, TRIMMED), true),
         new MasterReply.Properties(

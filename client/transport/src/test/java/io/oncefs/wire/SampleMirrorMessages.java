@@ -43,7 +43,9 @@ final class SampleMirrorMessages {
   private static final FileId FILE = new FileId(7);
   private static final FileOptions OPTIONS = new FileOptions(3, 2, 1 << 20);
   private static final List<NamedCommit> NAMES =
-      List.of(new NamedCommit("job", 8, List.of(5L, 7L), "alice"));
+      List.of(
+          new NamedCommit(
+              "job", 8, List.of(5L, 7L), "alice", 8, List.of(new FileId(3), new FileId(4))));
   private static final FileProperties.Policy POLICY =
       new FileProperties.Policy("archive", 38, true, "logs");
   private static final EntryState.CopyOf COPY_OF = new EntryState.CopyOf(39, FILE);

@@ -310,6 +310,10 @@ public final class MasterState {
       if (result instanceof Result.Decided decided && decided.first()) {
         onDecision.accept(LoggedDecision.of(decided.chunk(), nowMillis));
         handovers.onSealed(command.chunk());
+        FileRow carrier = handovers.carrierWithBytes(command.chunk());
+        if (carrier != null) {
+          lostAndFound.keepCut(carrier, carrier.edits().firstOffset(), nowMillis);
+        }
         lostAndFound.removeIfEmpty(decided.chunk().description().file(), nowMillis);
       }
       recordIfOpened(result instanceof Result.Decided decided ? decided.nextTail() : null);

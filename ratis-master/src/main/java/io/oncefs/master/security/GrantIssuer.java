@@ -9,8 +9,10 @@ import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.row.ChunkRow;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.security.ChunkToken;
@@ -98,10 +100,14 @@ final class GrantIssuer {
     int write = permission.allows(user, Permission.WRITE) ? ChunkToken.WRITE : 0;
     int owner = permission.isOwnedBy(user) ? ChunkToken.OWNER : 0;
     int admin = user.superuser() ? ChunkToken.ADMIN : 0;
+    FileRow row = check.index().tree().existing(file);
     List<Slice> tokens = new ArrayList<>();
     for (ChunkInfo chunk : chunks) {
       // A file that only borrows a chunk has no say over the chunk's writers.
-      int rights = fileOfWriters(rows, chunk).equals(file) ? read | write | owner | admin : read;
+      int rights =
+          fileOfWriters(rows, chunk).equals(file) || isInherited(row, chunk)
+              ? read | write | owner | admin
+              : read;
       ChunkToken token =
           new ChunkToken(
               key.id(),
@@ -114,5 +120,12 @@ final class GrantIssuer {
       tokens.add(token.sign(key.secret()));
     }
     return List.copyOf(tokens);
+  }
+
+  /** Whether a sealed chunk has the writers that a reinstated file continues. */
+  private static boolean isInherited(FileRow file, ChunkInfo chunk) {
+    return chunk.isInheritedUpTo(file.edits().reinstatedLength())
+        || (file.edits().reinstatedLength() != FileLayout.NOT_REINSTATED
+            && chunk.description().chunk().equals(file.lastChunk()));
   }
 }

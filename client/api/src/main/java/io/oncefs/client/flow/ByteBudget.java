@@ -70,7 +70,8 @@ public final class ByteBudget {
 
   /** Acquires the bytes, and waits for them if necessary. Returns false after the timeout. */
   public boolean acquire(int bytes, long waitNanos) throws InterruptedException {
-    long remaining = tryAcquireFairly(bytes) ? waitNanos : awaitOwn(bytes, waitNanos);
+    long remaining =
+        tryAcquireFairly(bytes) ? waitNanos : Interrupts.await(() -> awaitOwn(bytes, waitNanos));
     if (remaining < 0 || parent == null) {
       return remaining >= 0;
     }

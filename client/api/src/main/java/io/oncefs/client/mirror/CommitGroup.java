@@ -7,6 +7,9 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.feed.FeedEvent;
 import io.oncefs.protocol.feed.NamedCommit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +25,14 @@ final class CommitGroup {
   }
 
   final Map<FileId, Range> ranges = new LinkedHashMap<>();
-  private final Map<String, NamedCommit> names = new LinkedHashMap<>();
+  private final List<NamedCommit> names = new ArrayList<>();
+
+  /** Where the last commit of each name is in {@link #names}. */
+  private final Map<String, Integer> lastOfName = new HashMap<>();
+
   private int events;
   private long bytes;
+  private long nameBytes;
 
   /**
    * Takes the first transaction of events that start with a commit, and the following ones as long
@@ -34,6 +42,7 @@ final class CommitGroup {
     List<FeedEvent> next = transactionAt(available, 0);
     while (!next.isEmpty() && (events == 0 || fits(next))) {
       next.forEach(this::add);
+      namesOf(next).forEach(this::add);
       next = transactionAt(available, events);
     }
     invariant(events > 0, "a group must begin with a commit");
@@ -49,10 +58,12 @@ final class CommitGroup {
 
   private boolean fits(List<FeedEvent> parts) {
     long added = 0;
-    List<NamedCommit> addedNames = parts.stream().flatMap(CommitGroup::namesOf).distinct().toList();
+    List<NamedCommit> addedNames = namesOf(parts);
     if (names.size() + addedNames.size() > Limits.PAGE_MAX
+        || nameBytes + addedNames.stream().mapToLong(NamedCommit::bytes).sum()
+            > NamedCommit.PAGE_BYTES
         || addedNames.stream()
-            .anyMatch(each -> !each.aborted().isEmpty() && names.containsKey(each.name()))) {
+            .anyMatch(each -> !each.aborted().isEmpty() && lastOfName.containsKey(each.name()))) {
       return false;
     }
     for (FeedEvent each : parts) {
@@ -77,13 +88,36 @@ final class CommitGroup {
           (earlier, later) -> new Range(earlier.before(), later.after()));
       bytes += event.subject().length();
     }
-    namesOf(event).forEach(each -> names.merge(each.name(), each, NamedCommit::then));
     events++;
   }
 
-  private static Stream<NamedCommit> namesOf(FeedEvent event) {
-    FeedEvent.Detail detail = NamespaceReplay.detailOf(event);
-    return Stream.concat(Stream.ofNullable(detail.commit()), detail.mirrored().stream());
+  private void add(NamedCommit commit) {
+    Integer last = lastOfName.get(commit.name());
+    if (last != null && names.get(last).isCoveredBy(commit)) {
+      names.set(last, names.get(last).then(commit));
+    } else {
+      lastOfName.put(commit.name(), names.size());
+      names.add(commit);
+      nameBytes += commit.bytes();
+    }
+  }
+
+  /** Returns the names of one transaction. Each of its parts repeats its own name. */
+  private static List<NamedCommit> namesOf(List<FeedEvent> transaction) {
+    List<FeedEvent.Detail> details = transaction.stream().map(NamespaceReplay::detailOf).toList();
+    List<FileId> files =
+        transaction.stream()
+            .filter(each -> each.kind() == FeedEvent.Kind.COMMIT)
+            .map(each -> each.subject().file())
+            .sorted(Comparator.comparingLong(FileId::value))
+            .toList();
+    return Stream.concat(
+            details.stream()
+                .flatMap(each -> Stream.ofNullable(each.commit()))
+                .limit(1)
+                .map(each -> each.withFiles(files)),
+            details.stream().flatMap(each -> each.mirrored().stream()))
+        .toList();
   }
 
   private static Range rangeOf(FeedEvent part) {
@@ -98,8 +132,8 @@ final class CommitGroup {
     return events;
   }
 
-  /** Returns the last sequence of each name. */
+  /** Returns the last commit of each run of each name, in the order of their sequences. */
   List<NamedCommit> names() {
-    return List.copyOf(names.values());
+    return List.copyOf(names);
   }
 }

@@ -219,7 +219,10 @@ final class CopyCore {
     ChunkInfo tail = layout.openTail();
     return tail != null
         && tail.start() == length
-        && (firstOffset > 0 || truncations > 0 || !revisions.entries().isEmpty())
+        && (firstOffset > 0
+            || truncations > 0
+            || !revisions.entries().isEmpty()
+            || layout.isReinstated())
         && (resume == null || !resume.chunk().equals(tail.description().chunk()));
   }
 
@@ -261,7 +264,9 @@ final class CopyCore {
   CopyEffect settle(FileLayout measured) {
     in(Idle.class);
     ChunkInfo last = measured.lastChunk();
-    if (last == null || lastChunkOf(measured) == settledChunk || !mayHaveNewWriters(last)) {
+    if (last == null
+        || lastChunkOf(measured) == settledChunk
+        || !mayHaveNewWriters(last, measured)) {
       return proceed(new Settle(measured));
     }
     return enter(
@@ -269,11 +274,13 @@ final class CopyCore {
   }
 
   /**
-   * A finished source may have handed its writer table to an empty chunk of another file. A copy
-   * that is finished has that table already, and can take no other.
+   * A finished source may have handed its writer table to an empty chunk of another file, and a
+   * reinstated one begins with the table of its original. A copy that is finished has that table
+   * already, and can take no other.
    */
-  private boolean mayHaveNewWriters(ChunkInfo last) {
-    return last.description().file().equals(source) || (!finished && last.end() == last.start());
+  private boolean mayHaveNewWriters(ChunkInfo last, FileLayout measured) {
+    return last.description().file().equals(source)
+        || (!finished && (last.end() == last.start() || measured.isReinstated()));
   }
 
   private static long lastChunkOf(FileLayout measured) {

@@ -153,7 +153,7 @@ final class TransactionNames {
 
   private CompletableFuture<Void> set(Collection<NamedCommit> commits) {
     return link.inOrder(
-        Link.pages(List.copyOf(commits), NAMES_PER_STEP),
+        NamedCommit.pages(List.copyOf(commits), NAMES_PER_STEP).iterator(),
         page -> link.apply(List.of(new MirrorStep.SetNames(page))));
   }
 

@@ -3,6 +3,7 @@ package io.oncefs.client.nio;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.flow.Interrupts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -67,7 +68,7 @@ final class ClusterPath implements Path {
   /** Runs an operation, and converts the client's exceptions. */
   <T> T call(Call<T> call) throws IOException {
     try {
-      return call.run(fileSystem.client(), clientPath());
+      return Interrupts.deferDuring(() -> call.run(fileSystem.client(), clientPath()));
     } catch (OnceFsException failed) {
       throw Errors.convert(this, null, failed);
     }

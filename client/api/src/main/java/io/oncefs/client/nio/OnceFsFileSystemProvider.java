@@ -206,12 +206,16 @@ public final class OnceFsFileSystemProvider extends FileSystemProvider {
 
   @Override
   public void copy(Path source, Path target, CopyOption... options) throws IOException {
-    new Transfer(ClusterPath.of(source), ClusterPath.of(target), List.of(options)).copy();
+    Transfer transfer =
+        new Transfer(ClusterPath.of(source), ClusterPath.of(target), List.of(options));
+    ClusterPath.of(source).run((fs, at) -> transfer.copy());
   }
 
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
-    new Transfer(ClusterPath.of(source), ClusterPath.of(target), List.of(options)).move();
+    Transfer transfer =
+        new Transfer(ClusterPath.of(source), ClusterPath.of(target), List.of(options));
+    ClusterPath.of(source).run((fs, at) -> transfer.move());
   }
 
   @Override

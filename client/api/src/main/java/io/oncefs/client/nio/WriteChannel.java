@@ -9,6 +9,7 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.core.LastBytes;
+import io.oncefs.client.flow.Interrupts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -190,19 +191,24 @@ final class WriteChannel implements SeekableByteChannel {
       writtenTo = position + count;
     }
     try {
-      while (source.hasRemaining()) {
-        byte[] bytes = new byte[Math.min(COPY_BYTES, source.remaining())];
-        source.get(bytes);
-        out.write(bytes, 0, bytes.length);
-        last.add(bytes, 0, bytes.length);
-      }
-      if (complete && options.sync()) {
-        out.sync();
-      } else if (complete && options.append()) {
-        out.flush();
-      }
+      return Interrupts.deferDuring(() -> send(source, complete));
     } catch (OnceFsException failed) {
       throw Errors.convert(path, null, failed);
+    }
+  }
+
+  private int send(ByteBuffer source, boolean complete) throws OnceFsException {
+    int count = source.remaining();
+    while (source.hasRemaining()) {
+      byte[] bytes = new byte[Math.min(COPY_BYTES, source.remaining())];
+      source.get(bytes);
+      out.write(bytes, 0, bytes.length);
+      last.add(bytes, 0, bytes.length);
+    }
+    if (complete && options.sync()) {
+      out.sync();
+    } else if (complete && options.append()) {
+      out.flush();
     }
     position += count;
     end += count;

@@ -346,6 +346,11 @@ public final class ClusterSession implements AutoCloseable {
         () -> new WriterAdmin(current.context, current.tails.get(file)).list(from, max));
   }
 
+  /** Returns the writers of a file without opening a tail, or none if it has one. */
+  public CompletableFuture<List<WriterRow>> writersIfSealed(FileId file) {
+    return current.context.onLoop(() -> FinishedFileWriters.listIfSealed(current.context, file));
+  }
+
   /** Removes a named writer from a file permanently. */
   public CompletableFuture<Done> removeWriter(FileId file, WriterId writer) {
     return current.context.onLoop(

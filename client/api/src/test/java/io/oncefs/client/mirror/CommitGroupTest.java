@@ -49,6 +49,20 @@ class CommitGroupTest {
   }
 
   @Test
+  void eachRunOfANameIsKeptWithItsFiles() {
+    commit(1, new NamedCommit("job", 4, List.of(), "", 1, List.of()), 7, 0, 10);
+    commit(2, new NamedCommit("job", 5, List.of(), "", 1, List.of()), 7, 10, 10);
+    NamedCommit inTwoFiles = new NamedCommit("job", 6, List.of(), "", 6, List.of());
+    commit(3, inTwoFiles, 8, 0, 10);
+    commit(3, inTwoFiles, 7, 20, 10);
+    assertEquals(
+        List.of(
+            new NamedCommit("job", 5, List.of(), "", 1, List.of(new FileId(7))),
+            inTwoFiles.withFiles(List.of(new FileId(7), new FileId(8)))),
+        new CommitGroup(feed).names());
+  }
+
+  @Test
   void anAbortedSequenceBeginsAnotherGroup() {
     commit(1, new NamedCommit("job", 1, List.of(), ""), 7, 0, 10);
     commit(2, new NamedCommit("job", 3, List.of(2L), ""), 7, 10, 5);

@@ -218,7 +218,13 @@ public final class FakeCluster {
         found,
         true,
         new FileLayout(
-            firstOffset, last.end(), false, FileLayout.Truncations.NONE, last, revisions),
+            firstOffset,
+            last.end(),
+            false,
+            FileLayout.Truncations.NONE,
+            last,
+            revisions,
+            FileLayout.NOT_REINSTATED),
         null);
   }
 

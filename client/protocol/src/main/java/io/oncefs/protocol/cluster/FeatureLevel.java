@@ -44,7 +44,10 @@ public enum FeatureLevel {
    */
   V11,
 
-  /** Adds the pause of the retentions that a user's retention hid at level 3. */
+  /**
+   * Adds the files of named transactions, and the writers of snapshots and reinstated files. It
+   * pauses the retentions that a user's retention hid at level 3.
+   */
   V12;
 
   /** The newest level that this build supports. */

@@ -66,6 +66,8 @@ public final class EventDetailCodec {
         .setSequence(commit.sequence())
         .addAllAborted(commit.aborted())
         .setOwner(commit.owner())
+        .setFirst(commit.first())
+        .addAllFiles(commit.files().stream().map(FileId::value).toList())
         .build();
   }
 
@@ -79,7 +81,14 @@ public final class EventDetailCodec {
             "aborted sequences",
             from.getAbortedList(),
             sequence -> sequence),
-        FieldChecks.text(Limits.TEXT_BYTES_MAX, "owner of a name", from.getOwner()));
+        FieldChecks.text(Limits.TEXT_BYTES_MAX, "owner of a name", from.getOwner()),
+        from.getFirst(),
+        FieldChecks.list(
+            0,
+            Limits.TRANSACTION_PARTS_MAX,
+            "files of a commit",
+            from.getFilesList(),
+            FileId::new));
   }
 
   static EntryStateProto write(EntryState state) {

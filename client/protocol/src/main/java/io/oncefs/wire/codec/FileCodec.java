@@ -168,6 +168,9 @@ final class FileCodec {
     if (last != null) {
       message.setLastChunk(write(last));
     }
+    if (layout.isReinstated()) {
+      message.setReinstatedLength(layout.reinstatedLength());
+    }
     return message.build();
   }
 
@@ -178,7 +181,10 @@ final class FileCodec {
         layout.getFinished(),
         readCuts(layout.getCutsList()),
         layout.hasLastChunk() ? read(layout.getLastChunk()) : null,
-        read(layout.getRevisions()));
+        read(layout.getRevisions()),
+        layout.hasReinstatedLength()
+            ? FieldChecks.notNegative("layout.reinstated_length", layout.getReinstatedLength())
+            : FileLayout.NOT_REINSTATED);
   }
 
   private static ChunkInfo.Extent read(FileExtentProto extent) {

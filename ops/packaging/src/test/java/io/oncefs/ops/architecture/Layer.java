@@ -36,7 +36,7 @@ enum Layer {
       "protocol",
       "common"),
   CLIENT_METRICS("client"),
-  CLIENT_NIO("client", "client.core"),
+  CLIENT_NIO("client", "client.core", "client.flow"),
   CLIENT_HADOOP("client", "common"),
   JUNIT("client"),
 

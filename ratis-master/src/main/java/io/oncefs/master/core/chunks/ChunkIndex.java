@@ -172,7 +172,8 @@ public final class ChunkIndex {
             edits.access() != Access.WRITABLE,
             edits.truncations(),
             last == null ? null : info(existing(last)),
-            revisions);
+            revisions,
+            edits.reinstatedLength());
   }
 
   /**
@@ -581,7 +582,8 @@ public final class ChunkIndex {
       return new Predecessor(chunk, Position.ZERO, List.of());
     }
     Decision decision = decision(row);
-    // The last chunk of a finished file can be in a tier, from which any chunkserver reads it.
+    // The last chunk of a finished file or a snapshot can be in a tier, from which any chunkserver
+    // reads it.
     boolean onlyInTier =
         successor.isOpen()
             && !successor.isFragment()

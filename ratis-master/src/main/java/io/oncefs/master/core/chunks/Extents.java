@@ -16,7 +16,9 @@ import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileStatus.Access;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,6 +186,61 @@ public final class Extents {
   }
 
   /**
+   * Like {@link #copy(FileRow, FileRow, List)} for a file in a snapshot, which also keeps the
+   * source's writer table. Usually one of its extents has that table. If the chunks that were
+   * appended to the source are all trimmed or cut off, the copy pins the last one.
+   */
+  public FileRow copyToSnapshot(FileRow source, FileRow copy, List<FileExtent> extents) {
+    FileRow filled = copy(source, copy, extents);
+    ChunkId last = counters.supports(FeatureLevel.V12) ? lastSealed(source) : null;
+    ChunkRow kept = last == null ? null : lastUnmoved(extents, source.edits().firstOffset());
+    if (last == null
+        || (kept != null && (kept.file().equals(source.id()) || kept.id().equals(last)))) {
+      return filled;
+    }
+    references.add(last, filled);
+    return store(filled.with(filled.edits().pinning(last)));
+  }
+
+  /**
+   * Like {@link #copy(FileRow, FileRow)} from a file in a snapshot. The copy's first tail inherits
+   * the writers that have appended these bytes, so that they do not append them again.
+   */
+  public FileRow reinstate(FileRow source, FileRow copy) {
+    List<FileExtent> extents = readable(source);
+    FileRow filled = copy(source, copy, extents);
+    ChunkId pinned = source.edits().pinned();
+    ChunkRow last =
+        pinned != null
+            ? index.existing(pinned)
+            : lastUnmoved(extents, source.edits().firstOffset());
+    if (last == null) {
+      return filled;
+    }
+    FileRow reinstated = filled.with(filled.edits().reinstatedUpTo(filled.sealedLength()));
+    return store(pinned != null ? pin(reinstated, pinned) : reinstated.withLastChunk(last.id()));
+  }
+
+  /**
+   * Returns the newest readable chunk that is still at the offsets where it was appended, or null.
+   * The chunks of a transaction or a concat have moved, and have the writers of other files.
+   */
+  private static @Nullable ChunkRow lastUnmoved(List<FileExtent> extents, long firstOffset) {
+    return extents.stream()
+        .filter(each -> each.end() > Math.max(each.start(), firstOffset))
+        .filter(each -> each.chunk().start() + each.span().offset() == each.start())
+        .map(FileExtent::chunk)
+        .max(Comparator.comparing(ChunkRow::id))
+        .orElse(null);
+  }
+
+  /** Lets a file forget its writers, which are in a pinned chunk. */
+  void forgetWriters(FileRow file) {
+    references.release(Objects.requireNonNull(file.edits().pinned()), file);
+    store(file.withLastChunk(null).with(file.edits().pinning(null)));
+  }
+
+  /**
    * Returns the file of a snapshot that gets this open chunk when it is sealed, or null if there is
    * none.
    */
@@ -293,7 +350,13 @@ public final class Extents {
       awaited.delete(chunk.id());
       FileRow copy = namespace.tree().row(waiting);
       if (copy != null && !namespace.isDetached(waiting) && chunk.sealedLength() > 0) {
-        store(borrow(copy, chunk.id(), 0, chunk.sealedLength()).modified(modifiedMillis));
+        ChunkId earlier = copy.edits().pinned();
+        if (earlier != null) {
+          references.release(earlier, copy);
+        }
+        store(
+            borrow(copy.with(copy.edits().pinning(null)), chunk.id(), 0, chunk.sealedLength())
+                .modified(modifiedMillis));
       }
     }
   }

@@ -13,6 +13,7 @@ import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.row.ChunkRow;
 import io.oncefs.master.model.row.FileEdits;
 import io.oncefs.master.model.row.FileRow;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileStatus.Access;
 import java.util.List;
@@ -55,6 +56,12 @@ public final class WriterHandovers {
     Refused salvaging = index.refusalDuringSalvage(file.id());
     if (salvaging != null) {
       return salvaging;
+    }
+    if (file.edits().reinstatedLength() != FileLayout.NOT_REINSTATED
+        && !index.existing(Objects.requireNonNull(file.lastChunk())).file().equals(file.id())) {
+      // The carrier could not be traced to this file. No writer can append to it in any case.
+      extents.forgetWriters(file);
+      return new Result.Cleared(1);
     }
     List<Replica> replicas =
         tails.chooseReplicas(command.candidates(), file.options().replication());
@@ -106,5 +113,23 @@ public final class WriterHandovers {
         extents.store(extents.pin(file, chunk));
       }
     }
+  }
+
+  /**
+   * Returns the carrier of a chunk that was just sealed, if the chunk has bytes; otherwise null. A
+   * salvage cannot tell a handover from the first tail of a lost file that was reinstated from a
+   * finished one.
+   */
+  public @Nullable FileRow carrierWithBytes(ChunkId chunk) {
+    ChunkRow row = index.row(chunk);
+    if (row == null || row.sealedLength() == 0 || !namespace.isDetached(row.file())) {
+      return null;
+    }
+    FileRow file = namespace.tree().existing(row.file());
+    return file.edits().access() == Access.FINISHED
+            && file.edits().firstOffset() == row.start()
+            && counters.supports(FeatureLevel.V12)
+        ? file
+        : null;
   }
 }

@@ -153,10 +153,8 @@ public final class EventRecorder {
       FileRow top =
           feed.detailed() && !feed.retired() ? permissions.tree().row(feed.directory()) : null;
       if (top != null && (isWithin(top.id(), mirror) || isWithin(mirror, top.id()))) {
-        for (int at = 0; at < names.size(); at += NAMES_PER_EVENT) {
-          FeedEvent.Detail detail =
-              new FeedEvent.Detail(
-                  0, null, null, names.subList(at, Math.min(names.size(), at + NAMES_PER_EVENT)));
+        for (List<NamedCommit> page : NamedCommit.pages(names, NAMES_PER_EVENT)) {
+          FeedEvent.Detail detail = new FeedEvent.Detail(0, null, null, page);
           add(
               Kind.OPEN,
               subject(top).in(transaction),

@@ -88,6 +88,8 @@ public final class MirrorChecks {
                 Transactions.problemWithName(each.name()) == null
                     && each.sequence() >= 1
                     && each.sequence() <= Limits.TRANSACTION_SEQUENCE_MAX
+                    && each.first() >= 0
+                    && each.first() <= each.sequence()
                     && each.aborted().stream()
                         .allMatch(lower -> lower >= 1 && lower < each.sequence()))
         ? null

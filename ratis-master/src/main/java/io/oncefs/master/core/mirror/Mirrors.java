@@ -14,6 +14,7 @@ import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
@@ -27,6 +28,7 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MirrorChange;
 import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.file.TreeLock;
 import io.oncefs.protocol.mirror.MirrorStatus.Phase;
@@ -331,6 +333,12 @@ public final class Mirrors {
 
   private Result begin(MirrorChange change, MirrorStep.Begin step, Stamp now) throws StepRefused {
     checkNames(change, ofSession(change), step.names());
+    // A master of the previous release does not store the files.
+    MirrorStep.Begin stored =
+        counters.supports(FeatureLevel.V12)
+            ? step
+            : new MirrorStep.Begin(
+                step.names().stream().map(NamedCommit::withoutFiles).toList(), step.progress());
     MirrorRow row = abortPending(change, ofSession(change), now);
     Result result =
         transactions.apply(
@@ -340,7 +348,7 @@ public final class Mirrors {
     store(
         change,
         result instanceof Result.Transaction begun
-            ? row.withPending(new MirrorRow.Pending(begun.status().id(), step))
+            ? row.withPending(new MirrorRow.Pending(begun.status().id(), stored))
             : row);
     return result;
   }
@@ -377,8 +385,7 @@ public final class Mirrors {
           "some files in "
               + change.path()
               + " are not copied completely; --dry-run lists them, and --force promotes it anyway");
-    } else if (!force
-        && (row.phase() == Phase.COPYING || (row.isRunning() && row.progress().listing()))) {
+    } else if (!force && isListing(row)) {
       throw new StepRefused(
           Code.PRECONDITION_FAILED,
           (row.phase() == Phase.COPYING
@@ -387,6 +394,11 @@ public final class Mirrors {
               + change.path()
               + " is incomplete, so files and parts of transactions are missing; --force promotes"
               + " it anyway");
+    }
+    if (counters.supports(FeatureLevel.V12)
+        && (isListing(row) || !index.late(row.id(), 1).isEmpty())) {
+      // The sequences of transaction names can be ahead of the bytes that were copied.
+      namespace.tables().table(MirrorTables.FORCED).put(row.id(), Present.HERE);
     }
     row = abortPending(change, row, now).with(Phase.PROMOTING);
     store(change, row);
@@ -415,6 +427,10 @@ public final class Mirrors {
     invariant(index.hasMirrors(), "the mirror into %s was not counted", change.path());
     counters.add(Counter.MIRRORS, -1);
     return status(change);
+  }
+
+  private static boolean isListing(MirrorRow row) {
+    return row.phase() == Phase.COPYING || (row.isRunning() && row.progress().listing());
   }
 
   private MirrorRow ofSession(MirrorChange change) throws StepRefused {

@@ -42,10 +42,7 @@ final class Origins {
                 .map(each -> new FileLayout.Cut(each.number(), each.length()))
                 .toList());
     if (wanted.count() >= edits.truncations().count() && !wanted.equals(edits.truncations())) {
-      namespace.put(
-          copy.with(
-              new FileEdits(
-                  edits.firstOffset(), wanted, edits.pinned(), edits.borrows(), edits.access())));
+      namespace.put(copy.with(edits.with(wanted)));
     }
     store(copy, step.revisions());
   }

@@ -77,6 +77,13 @@ public final class MirrorTables {
   public static final TableSpec<FileId, FileProperties.Policy> UNMET_POLICIES =
       new TableSpec<>("mirror-unmet-policies", Keys.FILE, TierCodecs.POLICY);
 
+  /**
+   * The ids of the mirrors that were promoted while their copy was incomplete. It came with feature
+   * level 12.
+   */
+  public static final TableSpec<Long, Present> FORCED =
+      new TableSpec<>("mirrors-forced", KeyCodecs.unsignedLong(), Keys.PRESENT);
+
   private MirrorTables() {}
 
   /** Identifies a source file in one mirror. */

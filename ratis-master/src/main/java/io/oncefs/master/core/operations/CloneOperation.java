@@ -7,9 +7,13 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import java.util.List;
 
-/** Creates a file that shares the chunks of another. It has no writers, and can be appended to. */
+/**
+ * Creates a file that shares the chunks of another, and can be appended to. The clone of a file in
+ * a snapshot continues that file's writers. Any other clone has none.
+ */
 final class CloneOperation implements NamespaceOperation<Clone> {
   @Override
   public List<Removal> removes(Clone change) {
@@ -56,6 +60,10 @@ final class CloneOperation implements NamespaceOperation<Clone> {
             to.deepest(), to.path().name(), false, source.options(), now.wallMillis());
     namespace.setAttributes(clone.id(), namespace.properties().attributes(source.id()));
     namespace.recordArrival(null, clone);
-    return OperationContext.status(change.path(), context.extents().copy(source, clone));
+    return OperationContext.status(
+        change.path(),
+        source.isInSnapshot() && context.counters().supports(FeatureLevel.V12)
+            ? context.extents().reinstate(source, clone)
+            : context.extents().copy(source, clone));
   }
 }

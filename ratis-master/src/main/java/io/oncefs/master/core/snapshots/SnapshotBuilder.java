@@ -190,7 +190,7 @@ public final class SnapshotBuilder {
       FileRow directory = namespace.tree().existing(into);
       FileRow copy = copy(entry, directory, entry.name(), directory.modifiedMillis());
       if (!entry.directory()) {
-        extents.copy(entry, copy, known != null ? known : extents.readable(entry));
+        extents.copyToSnapshot(entry, copy, known != null ? known : extents.readable(entry));
       }
     }
   }

@@ -12,6 +12,8 @@ import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.transactions.TransactionTables.Numbered;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.row.CommitRun;
+import io.oncefs.master.model.row.NameRow;
 import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileChange;
@@ -47,7 +49,8 @@ public final class TransactionIndex {
   }
 
   public @Nullable TransactionRow lastCommit(String name) {
-    return rows.rows(TransactionTables.LAST_COMMITS).get(name);
+    NameRow row = rows.rows(TransactionTables.LAST_COMMITS).get(name);
+    return row == null ? null : row.lastCommit();
   }
 
   /**
@@ -55,18 +58,38 @@ public final class TransactionIndex {
    * a tree.
    */
   public MasterReply.Commits commitsIn(FilePath directory, String startAfter) {
-    List<TransactionRow> page =
+    List<NameRow> page =
         Scans.values(
             rows.rows(TransactionTables.LAST_COMMITS).scan(startAfter + '\0', null),
             Limits.PAGE_MAX);
-    List<NamedCommit> commits =
-        page.stream()
-            .map(this::status)
-            .filter(each -> mayConcern(each, directory))
-            .map(each -> commitAfter(0, each))
-            .toList();
-    return new MasterReply.Commits(
-        commits, page.size() < Limits.PAGE_MAX ? "" : page.get(page.size() - 1).status().name());
+    List<NamedCommit> commits = new ArrayList<>();
+    long bytes = 0;
+    for (int i = 0; i < page.size(); i++) {
+      TransactionStatus last = status(page.get(i).lastCommit());
+      if (mayConcern(last, directory)) {
+        commits.add(withRun(commitAfter(0, last)));
+        bytes += commits.getLast().bytes();
+      }
+      if (i + 1 == Limits.PAGE_MAX || bytes >= NamedCommit.PAGE_BYTES) {
+        return new MasterReply.Commits(commits, last.name());
+      }
+    }
+    return new MasterReply.Commits(commits, "");
+  }
+
+  /** Adds to a stored commit what the history of its name has about it, for another mirror. */
+  NamedCommit withRun(NamedCommit commit) {
+    CommitHistory history = new CommitHistory(rows);
+    CommitRun run = history.find(commit.name(), commit.sequence());
+    return run == null || history.mayLackBytes(run)
+        ? commit.withoutFiles()
+        : new NamedCommit(
+            commit.name(),
+            commit.sequence(),
+            commit.aborted(),
+            commit.owner(),
+            run.first(),
+            history.filesOf(run));
   }
 
   private boolean mayConcern(TransactionStatus commit, FilePath directory) {

@@ -6,7 +6,9 @@ import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
-import io.oncefs.master.log.codec.FileRowCodecs;
+import io.oncefs.master.log.codec.TransactionRowCodecs;
+import io.oncefs.master.model.row.CommitRun;
+import io.oncefs.master.model.row.NameRow;
 import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.tables.KeyCodec;
 import io.oncefs.master.tables.KeyCodecs;
@@ -31,7 +33,7 @@ final class TransactionTables {
 
   /** Undecided transactions and recent decisions, by id. */
   static final TableSpec<Long, TransactionRow> BY_ID =
-      new TableSpec<>("transactions", KeyCodecs.unsignedLong(), FileRowCodecs.TRANSACTION);
+      new TableSpec<>("transactions", KeyCodecs.unsignedLong(), TransactionRowCodecs.TRANSACTION);
 
   /** Indexes all transactions by the time at which they expire or are forgotten. */
   static final TableSpec<Timed, Present> DUE =
@@ -57,8 +59,8 @@ final class TransactionTables {
           Keys.NUMBER);
 
   /** The last committed transaction of each name. Only a failback removes such a row. */
-  static final TableSpec<String, TransactionRow> LAST_COMMITS =
-      new TableSpec<>("transaction-names", KeyCodecs.text(), FileRowCodecs.TRANSACTION);
+  static final TableSpec<String, NameRow> LAST_COMMITS =
+      new TableSpec<>("transaction-names", KeyCodecs.text(), TransactionRowCodecs.NAME);
 
   /** The sequences that were aborted and not committed since, and so are never duplicates. */
   static final TableSpec<Numbered, Present> UNCOMMITTED =
@@ -114,15 +116,16 @@ final class TransactionTables {
       tables.table(PREPARED).put(new Timed(row.stuckClusterTimeMillis(), row.id()), Present.HERE);
     }
     if (row.state() == State.COMMITTED && named) {
-      putLastCommit(row);
+      putLastCommit(CommitHistory.append(tables, row, CommitRun.of(status)));
     } else if (row.state().isDecided() && named) {
       tables.table(UNCOMMITTED).put(new Numbered(status.name(), status.sequence()), Present.HERE);
     }
   }
 
-  void putLastCommit(TransactionRow row) {
-    tables.table(LAST_COMMITS).put(row.status().name(), row);
-    tables.table(UNCOMMITTED).delete(new Numbered(row.status().name(), row.status().sequence()));
+  void putLastCommit(NameRow row) {
+    String name = row.lastCommit().status().name();
+    tables.table(LAST_COMMITS).put(name, row);
+    tables.table(UNCOMMITTED).delete(new Numbered(name, row.sequence()));
   }
 
   void removeLastCommit(String name) {

@@ -274,33 +274,7 @@ public final class Transactions {
     if (last == null || sequence > last.status().sequence()) {
       return prepared;
     }
-    if (index.wasAborted(name, sequence)) {
-      return new Refused(
-          Code.PRECONDITION_FAILED,
-          "sequence "
-              + sequence
-              + " of "
-              + name
-              + " was aborted, and cannot run again because "
-              + last.status().sequence()
-              + " is committed; append its data under a new sequence",
-          last.status().sequence());
-    }
-    if (index.isUnknown(name, sequence)) {
-      return new Refused(
-          Code.PRECONDITION_FAILED,
-          "sequence "
-              + sequence
-              + " of "
-              + name
-              + " was decided before a failover, and this cluster does not know whether it was"
-              + " committed; look for its data before you append it under a new sequence",
-          last.status().sequence());
-    }
-    return sequence == last.status().sequence()
-        ? answer(last, false)
-        : new Result.Transaction(
-            new TransactionStatus(0, name, sequence, State.COMMITTED, 0, 0, List.of()), false);
+    return new Repeats(namespace.tables()::table).answer(last, sequence);
   }
 
   private Result addParts(TransactionRow row, List<NewPart> added, Stamp now) {
@@ -553,10 +527,19 @@ public final class Transactions {
   private @Nullable NamedCommit nameOf(TransactionStatus commit) {
     if (commit.name().isEmpty()) {
       return null;
+    } else if (!counters.supports(FeatureLevel.V9)) {
+      return new NamedCommit(commit.name(), commit.sequence(), List.of(), "");
     }
-    return counters.supports(FeatureLevel.V9)
-        ? index.commitAfter(index.lastReported(commit.name()), commit)
-        : new NamedCommit(commit.name(), commit.sequence(), List.of(), "");
+    NamedCommit name = index.commitAfter(index.lastReported(commit.name()), commit);
+    return counters.supports(FeatureLevel.V12)
+        ? new NamedCommit(
+            name.name(),
+            name.sequence(),
+            name.aborted(),
+            name.owner(),
+            new CommitHistory(namespace.tables()::table).firstOfRun(commit),
+            List.of())
+        : name;
   }
 
   /**
@@ -596,7 +579,6 @@ public final class Transactions {
         if (counters.supports(FeatureLevel.V9)) {
           tables.replaceAborted(
               last == null || last.id() < mirror.row().id() ? 0 : last.status().sequence(), each);
-          recorded.add(each);
           TransactionOwners.claim(namespace.tables(), each, last == null);
         }
         long id = counters.getAndIncrement(Counter.NEXT_FILE);
@@ -609,7 +591,16 @@ public final class Transactions {
                 now.wallMillis(),
                 now.wallMillis(),
                 List.of());
-        tables.putLastCommit(new TransactionRow(status, now.clusterTimeMillis(), 0));
+        tables.putLastCommit(
+            CommitHistory.mirrored(
+                namespace.tables(),
+                new TransactionRow(status, now.clusterTimeMillis(), 0),
+                each,
+                mirror.row().id()));
+        if (counters.supports(FeatureLevel.V9)) {
+          recorded.add(
+              counters.supports(FeatureLevel.V12) ? index.withRun(each) : each.withoutFiles());
+        }
         namespace.tables().table(MirrorTables.NAMES).put(each.name(), mirror.directory());
       }
     }

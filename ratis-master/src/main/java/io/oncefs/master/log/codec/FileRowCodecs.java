@@ -11,9 +11,9 @@ import io.oncefs.master.model.row.FileEdits;
 import io.oncefs.master.model.row.RetentionRow;
 import io.oncefs.master.model.row.SalvageRow;
 import io.oncefs.master.model.row.SnapshotRow;
-import io.oncefs.master.model.row.TransactionRow;
 import io.oncefs.master.model.row.UsageRow;
 import io.oncefs.master.tables.Codec;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileLayout.Cut;
 import io.oncefs.protocol.FileLayout.Truncations;
 import io.oncefs.protocol.TimeMarks;
@@ -26,7 +26,6 @@ import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.protocol.file.Revisions;
 import io.oncefs.protocol.file.TreeLock;
-import io.oncefs.wire.codec.TransactionCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -78,21 +77,6 @@ public final class FileRowCodecs {
                   new Retention(
                       from.getMaxAgeMillis(), from.getMaxBytes(), from.getDeletesEmptied()),
                   from.getSinceClusterTimeMillis()));
-
-  public static final Codec<TransactionRow> TRANSACTION =
-      RowCodecs.codec(
-          TableRows.TransactionRow.parser(),
-          row ->
-              TableRows.TransactionRow.newBuilder()
-                  .setStatus(TransactionCodec.encode(row.status()))
-                  .setDueClusterTimeMillis(row.dueClusterTimeMillis())
-                  .setStuckClusterTimeMillis(row.stuckClusterTimeMillis())
-                  .build(),
-          from ->
-              new TransactionRow(
-                  TransactionCodec.decode(from.getStatus()),
-                  from.getDueClusterTimeMillis(),
-                  from.getStuckClusterTimeMillis()));
 
   public static final Codec<TreeLock> LOCK =
       RowCodecs.codec(
@@ -248,6 +232,9 @@ public final class FileRowCodecs {
             .setPinned(Part.write(edits.pinned()))
             .setBorrows(edits.borrows())
             .setAccess(write(edits.access()));
+    if (edits.reinstatedLength() != FileLayout.NOT_REINSTATED) {
+      to.setReinstatedLength(edits.reinstatedLength());
+    }
     for (Cut cut : edits.truncations().cuts()) {
       to.addCuts(
           TableRows.FileEdits.Cut.newBuilder().setNumber(cut.number()).setLength(cut.length()));
@@ -264,7 +251,8 @@ public final class FileRowCodecs {
                 .toList()),
         Part.readChunk(from.getPinned()),
         from.getBorrows(),
-        readAccess(from.getAccess()));
+        readAccess(from.getAccess()),
+        from.hasReinstatedLength() ? from.getReinstatedLength() : FileLayout.NOT_REINSTATED);
   }
 
   static Parts.Revisions writeRevisions(Revisions revisions) {

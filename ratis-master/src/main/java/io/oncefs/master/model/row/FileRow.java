@@ -165,7 +165,7 @@ public record FileRow(
   }
 
   /** Returns this row, which has no open tail, with another chunk that holds its writer table. */
-  public FileRow withLastChunk(ChunkId sealed) {
+  public FileRow withLastChunk(@Nullable ChunkId sealed) {
     return new FileRow(
         id,
         parent,

@@ -15,8 +15,10 @@ import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MirrorChange;
+import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.feed.FeedPosition;
+import io.oncefs.protocol.feed.NamedCommit;
 import io.oncefs.protocol.file.EntryState;
 import io.oncefs.protocol.mirror.MirrorStatus.Phase;
 import io.oncefs.protocol.mirror.MirrorStep;
@@ -26,6 +28,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The logged steps of a mirror on its target. */
 class MirrorsTest {
@@ -133,6 +137,33 @@ class MirrorsTest {
     assertRefused(Code.FINISHED, steps(1, new MirrorStep.RemoveFile(SOURCE)));
     assertRefused(Code.FINISHED, attach(10, 3));
     assertInstanceOf(Result.Deleted.class, state.delete("/copy/d/f"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopiedCommitIsADuplicateUnlessThePromotionCutsTheCopyShort(boolean complete) {
+    state.apply(new Command.RaiseFeatureLevel(FeatureLevel.LATEST));
+    steps(
+        1,
+        new MirrorStep.SetNames(
+            List.of(new NamedCommit("job", 5, List.of(), "", 1, List.of(SOURCE)))));
+    placeFile(false);
+    if (complete) {
+      steps(1, new MirrorStep.Progress(START, false), new MirrorStep.Heartbeat(0, ""));
+    }
+    Fixture.status(steps(0, new MirrorStep.Promote(true)));
+
+    for (long sequence : new long[] {1, 5}) {
+      Result answer =
+          state.change(id -> new TransactionChange.BeginTransaction(id, "job", sequence, 1_000));
+      if (complete) {
+        assertEquals(
+            "/copy/d/f",
+            assertInstanceOf(Result.Transaction.class, answer).status().parts().get(0).path());
+      } else {
+        assertRefused(Code.PRECONDITION_FAILED, answer);
+      }
+    }
   }
 
   @Test

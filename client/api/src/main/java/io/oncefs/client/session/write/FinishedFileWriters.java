@@ -18,39 +18,50 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads a writer's final state from the last chunk of a finished file, which has no primary that
- * could be asked.
+ * Reads the state of writers from the sealed last chunk of a file, such as a finished one. It has
+ * no primary that could be asked.
  */
 public final class FinishedFileWriters {
   private static final long PAUSE_NANOS = 100_000_000L;
 
   private final ClientContext context;
   private final FileId file;
-  private final WriterId writer;
+  private final boolean awaitsSeal;
   private final long deadlineNanos;
   private final AttemptTimeout timeout = new AttemptTimeout();
-  private final CompletableFuture<Optional<WriterRow>> row = new CompletableFuture<>();
+  private final CompletableFuture<List<WriterRow>> rows = new CompletableFuture<>();
 
-  private FinishedFileWriters(ClientContext context, FileId file, WriterId writer) {
+  private FinishedFileWriters(ClientContext context, FileId file, boolean awaitsSeal) {
     this.context = context;
     this.file = file;
-    this.writer = writer;
+    this.awaitsSeal = awaitsSeal;
     this.deadlineNanos = context.deadline();
   }
 
   /** Returns the writer's row, or nothing if the file does not know the writer. */
   public static CompletableFuture<Optional<WriterRow>> find(
       ClientContext context, FileId file, WriterId writer) {
-    FinishedFileWriters lookup = new FinishedFileWriters(context, file, writer);
+    FinishedFileWriters lookup = new FinishedFileWriters(context, file, true);
     lookup.locate();
-    return lookup.row;
+    return lookup.rows.thenApply(
+        all -> all.stream().filter(each -> each.writer().equals(writer)).findFirst());
+  }
+
+  /** Returns all rows, or none if the file has an open tail. */
+  public static CompletableFuture<List<WriterRow>> listIfSealed(
+      ClientContext context, FileId file) {
+    FinishedFileWriters lookup = new FinishedFileWriters(context, file, false);
+    lookup.locate();
+    return lookup.rows;
   }
 
   private void locate() {
     context.when(
         context.lastChunk(file, deadlineNanos),
-        last -> last.ifPresentOrElse(this::fetch, () -> row.complete(Optional.empty())),
-        failure -> context.fail(row, failure));
+        last ->
+            last.filter(each -> awaitsSeal || !each.isOpen())
+                .ifPresentOrElse(this::fetch, () -> rows.complete(List.of())),
+        failure -> context.fail(rows, failure));
   }
 
   private void fetch(ChunkInfo last) {
@@ -64,12 +75,7 @@ public final class FinishedFileWriters {
     context.when(
         ReplicaRound.ask(
             replicas, each -> call(each, request), ChunkReply.Writers.class::isInstance),
-        reply ->
-            row.complete(
-                ((ChunkReply.Writers) reply)
-                    .table().rows().stream()
-                        .filter(each -> each.writer().equals(writer))
-                        .findFirst()),
+        reply -> rows.complete(((ChunkReply.Writers) reply).table().rows()),
         failure -> retry(failure.message()));
   }
 
@@ -96,7 +102,7 @@ public final class FinishedFileWriters {
       context.loop().after(leftNanos, () -> retry(problem));
     } else {
       context.fail(
-          row,
+          rows,
           Failure.of(
                   Failure.Kind.UNAVAILABLE,
                   "the writers of "

@@ -2,6 +2,7 @@ package io.oncefs.client.session.write;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
@@ -11,7 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the extents that were appended to a file, from some offset downwards, for one search.
+ * Collects the extents that the writers of a file have appended, from some offset downwards, for
+ * one search.
  *
  * <p>Their chunk ids usually ascend with the offset. But a concat of the file's own clone puts an
  * old chunk back, perhaps after a newer one. Only an extent that was never cut or brought back is
@@ -34,8 +36,8 @@ final class OwnExtents {
   long unlistedBelow(ChunkId freed, long end) {
     boolean known =
         listedFrom == LISTED
-            || byChunk.headMap(freed, false).values().stream()
-                .anyMatch(each -> each.extent() == null);
+            || inherited(freed) != null
+            || byChunk.headMap(freed, false).values().stream().anyMatch(this::isUncut);
     return known ? LISTED : Math.min(end, listedFrom);
   }
 
@@ -45,9 +47,26 @@ final class OwnExtents {
     ChunkInfo extent =
         answer.chunks().stream().filter(each -> each.start() < offset).findFirst().orElse(null);
     listedFrom = extent == null ? LISTED : extent.start();
-    if (extent != null && extent.wasAppendedTo(file)) {
+    if (extent != null && (extent.wasAppendedTo(file) || layout.isInherited(extent))) {
       byChunk.put(extent.description().chunk(), extent);
     }
+  }
+
+  /** Whether an extent still ends where its chunk does. */
+  boolean isUncut(ChunkInfo extent) {
+    Position sealedAt = extent.sealedAt();
+    return extent.extent() == null
+        || (layout.isInherited(extent)
+            && sealedAt != null
+            && extent.end() == extent.description().start() + sealedAt.length());
+  }
+
+  /**
+   * Returns the extent of a chunk that the file has inherited, or null if it has no such extent.
+   */
+  @Nullable ChunkInfo inherited(ChunkId chunk) {
+    ChunkInfo extent = byChunk.get(chunk);
+    return extent != null && layout.isInherited(extent) ? extent : null;
   }
 
   /** Returns the newest extent whose chunk is older than a freed one, or null if there is none. */

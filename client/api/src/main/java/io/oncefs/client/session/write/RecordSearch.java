@@ -266,6 +266,13 @@ final class RecordSearch {
         : OperationFailed.future(failure);
   }
 
+  /** Also passes over a chunk of another file. The extents then show whether it is inherited. */
+  private static CompletableFuture<Optional<ChunkInfo>> emptyIfForeign(Throwable thrown) {
+    return OperationFailed.failureOf(thrown).kind() == Failure.Kind.PERMISSION_DENIED
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : emptyIfFreed(thrown);
+  }
+
   private void visit(Search search, ChunkInfo chunk) {
     visit(search, chunk, index.lowest(chunk.description().chunk()));
   }
@@ -358,8 +365,10 @@ final class RecordSearch {
             context
                 .masters()
                 .ask(new DescribeChunk(chunk), MasterReply.Chunk.class, deadline)
-                .thenApply(described -> Optional.of(described.chunk()))
-                .exceptionallyCompose(RecordSearch::emptyIfFreed),
+                .thenApply(described ->
+                    Optional.of(described.chunk())
+                        .filter(each -> each.description().file().equals(file)))
+                .exceptionallyCompose(RecordSearch::emptyIfForeign),
         described -> {
           if (described.isPresent()) {
             cacheChunk(described.get());
@@ -367,21 +376,18 @@ final class RecordSearch {
           } else if (chunk.value() < search.firstChunk()) {
             complete(search, null);
           } else {
-            if (afterFreed == null) {
-              afterFreed = successor;
-            }
-            crossGap(search, chunk, successor.start());
+            crossGap(search, chunk, successor);
           }
         });
   }
 
   /**
    * Continues with the last chunk of the file that was appended to before a freed one, and notes
-   * whether a chunk with bytes can have been freed in between.
-   *
-   * @param gapEnd where the successor of the freed chunk starts
+   * whether a chunk with bytes can have been freed in between. The chunks that a reinstated file
+   * has inherited are found in this way too, because only its extents give access to them.
    */
-  private void crossGap(Search search, ChunkId freed, long gapEnd) {
+  private void crossGap(Search search, ChunkId freed, ChunkInfo successor) {
+    long gapEnd = successor.start();
     long offset = extents.unlistedBelow(freed, gapEnd);
     if (offset != OwnExtents.LISTED) {
       ListChunks request = new ListChunks(file, Math.max(0, offset - 1), 1, true);
@@ -391,14 +397,22 @@ final class RecordSearch {
           deadline -> context.masters().ask(request, MasterReply.Chunks.class, deadline),
           answer -> {
             extents.add(file, offset, answer);
-            crossGap(search, freed, gapEnd);
+            crossGap(search, freed, successor);
           });
       return;
+    }
+    ChunkInfo inherited = extents.inherited(freed);
+    if (inherited != null) {
+      cacheChunk(inherited);
+      visit(search, inherited);
+      return;
+    } else if (afterFreed == null) {
+      afterFreed = successor;
     }
     FileLayout layout = extents.layout();
     ChunkInfo before = extents.before(freed);
     // A concat of the file's own clone can bring a chunk back after a deeper cut.
-    boolean neverCut = before != null && before.extent() == null;
+    boolean neverCut = before != null && extents.isUncut(before);
     if (before != null && mayBeCutWithin(layout, before.end(), gapEnd)) {
       gap = CUT_OFF;
     } else if (!neverCut && layout.firstOffset() > 0) {

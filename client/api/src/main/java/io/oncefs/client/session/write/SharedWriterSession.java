@@ -10,8 +10,10 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.AppendOutcome;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
+import io.oncefs.protocol.RecordedResult;
 import io.oncefs.protocol.WriterRow;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,28 @@ public final class SharedWriterSession {
     return context.onLoop(() -> new Call(previous, record).run());
   }
 
+  /**
+   * Returns the record of a sequence, or nothing if the writer has skipped or not reached it. It
+   * fails like a {@link RecordSearch} if the record may have been freed.
+   */
+  public CompletableFuture<Optional<RecordedResult>> find(long sequence) {
+    return context.onLoop(() ->
+        readRow(context.deadline())
+            .thenCompose(row ->
+                row.isEmpty() || row.get().lastSequence() < sequence
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : find(row.get(), sequence)));
+  }
+
+  private CompletableFuture<Optional<RecordedResult>> find(WriterRow row, long sequence) {
+    Optional<RecordedResult> recent =
+        row.results().stream().filter(each -> each.sequence() == sequence).findAny();
+    return recent.isPresent()
+        ? CompletableFuture.completedFuture(recent)
+        : new RecordSearch(context, tails.get().file(), writer, row::epoch)
+            .find(sequence, context.now());
+  }
+
   private CompletableFuture<WriterRow> join(long deadlineNanos) {
     return new WriterOpener(context, tails.get(), writer)
         .join(deadlineNanos)
@@ -78,35 +102,38 @@ public final class SharedWriterSession {
   }
 
   private CompletableFuture<Long> readLastSequence(long deadlineNanos) {
+    return sequenceOf(readRow(deadlineNanos));
+  }
+
+  private static CompletableFuture<Long> sequenceOf(CompletableFuture<Optional<WriterRow>> row) {
+    return row.thenApply(found -> found.map(WriterRow::lastSequence).orElse(0L));
+  }
+
+  private CompletableFuture<Optional<WriterRow>> readRow(long deadlineNanos) {
     return join(deadlineNanos)
-        .thenApply(WriterRow::lastSequence)
+        .thenApply(Optional::of)
         .exceptionallyCompose(thrown ->
             OperationFailed.failureOf(thrown).isRefusedByMirror()
-                ? readMirroredSequence()
+                ? readMirroredRow()
                 : readSealedIfNoTail(thrown));
   }
 
-  private CompletableFuture<Long> readSealedSequence() {
-    return FinishedFileWriters.find(context, tails.get().file(), writer)
-        .thenApply(row -> row.map(WriterRow::lastSequence).orElse(0L));
+  private CompletableFuture<Optional<WriterRow>> readSealedRow() {
+    return FinishedFileWriters.find(context, tails.get().file(), writer);
   }
 
   /** The open tail of a copy lists its writers, although it opens none. */
-  private CompletableFuture<Long> readMirroredSequence() {
+  private CompletableFuture<Optional<WriterRow>> readMirroredRow() {
     return new WriterAdmin(context, tails.get())
         .list(writer, 1)
-        .thenApply(page ->
-            page.rows().stream()
-                .filter(row -> row.writer().equals(writer))
-                .map(WriterRow::lastSequence)
-                .findAny()
-                .orElse(0L))
+        .thenApply(
+            page -> page.rows().stream().filter(row -> row.writer().equals(writer)).findAny())
         .exceptionallyCompose(this::readSealedIfNoTail);
   }
 
-  private CompletableFuture<Long> readSealedIfNoTail(Throwable thrown) {
+  private CompletableFuture<Optional<WriterRow>> readSealedIfNoTail(Throwable thrown) {
     return OperationFailed.failureOf(thrown).isRefusalToGrow()
-        ? readSealedSequence()
+        ? readSealedRow()
         : CompletableFuture.failedFuture(thrown);
   }
 
@@ -180,10 +207,10 @@ public final class SharedWriterSession {
         return OperationFailed.future(failure);
       }
       return (failure.isRefusedByMirror()
-              ? readMirroredSequence()
+              ? sequenceOf(readMirroredRow())
                   .exceptionallyCompose(
                       thrown -> onUnreadable(failure, OperationFailed.failureOf(thrown)))
-              : readSealedSequence())
+              : sequenceOf(readSealedRow()))
           .thenCompose(last ->
               last < record.sequence()
                   ? OperationFailed.future(failure)

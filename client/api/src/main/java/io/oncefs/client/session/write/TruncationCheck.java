@@ -113,7 +113,9 @@ final class TruncationCheck {
       return list(record.offset());
     }
     FileLayout layout = known.answer().layoutOrPlain();
-    if (record.length() == 0 || end <= layout.truncations().unchangedSince(0)) {
+    // A reinstated file does not know the truncations from before its snapshot.
+    if (record.length() == 0
+        || (end <= layout.truncations().unchangedSince(0) && !layout.isReinstated())) {
       return Verdict.INTACT;
     }
     // A cut from before the append cannot lie within the record.
@@ -124,7 +126,7 @@ final class TruncationCheck {
     ChunkInfo covering =
         known.answer().chunks().stream()
             .filter(each ->
-                each.wasAppendedTo(file)
+                (each.wasAppendedTo(file) || layout.isInherited(each))
                     && each.start() <= record.offset()
                     && (each.isOpen() || end <= each.end()))
             .findFirst()

@@ -128,7 +128,7 @@ record ModelFile(
   }
 
   FileLayout layout() {
-    return new FileLayout(first, length(), false, cuts, null, revisions);
+    return new FileLayout(first, length(), false, cuts, null, revisions, FileLayout.NOT_REINSTATED);
   }
 
   /** Lists the chunks from an offset on, as the masters do. */

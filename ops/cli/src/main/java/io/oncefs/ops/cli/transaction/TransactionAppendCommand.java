@@ -59,8 +59,8 @@ final class TransactionAppendCommand implements Callable<Integer> {
       names = "--name",
       paramLabel = "NAME",
       description =
-          "With --sequence, makes the command safe to repeat: a sequence at or below the name's"
-              + " last committed one appends nothing.")
+          "With --sequence, makes the command safe to repeat: a sequence that the name has"
+              + " committed to these files appends nothing.")
   private @Nullable String name;
 
   @Option(names = "--sequence", paramLabel = "N", description = "The sequence number, from 1.")
@@ -149,6 +149,7 @@ final class TransactionAppendCommand implements Callable<Integer> {
     try (OnceFs fs = cluster.connectToCreate();
         Transaction txn = begin(fs)) {
       if (txn.isDuplicate()) {
+        repeatInputs(txn);
         sayIgnored();
       } else {
         appendInputs(txn);
@@ -166,8 +167,22 @@ final class TransactionAppendCommand implements Callable<Integer> {
     }
   }
 
+  /** Lets a duplicate check that its sequence was used for these files. */
+  private void repeatInputs(Transaction txn) throws CommandFailure, IOException {
+    for (int i = 0; i < operands.size(); i += 2) {
+      try (InputStream in = Streams.source(operands.get(i + 1))) {
+        txn.append(ClusterPath.normalize(operands.get(i)), in);
+      }
+    }
+  }
+
   private void sayIgnored() {
-    options.say("the input is ignored, because " + name + " has reached sequence " + sequence);
+    options.say(
+        "the input is ignored, because "
+            + name
+            + " has stored sequence "
+            + sequence
+            + " in these files");
   }
 
   /** A producer that failed leaves an empty input, which must not use up the sequence. */

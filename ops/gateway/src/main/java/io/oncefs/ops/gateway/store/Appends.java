@@ -381,7 +381,7 @@ public final class Appends {
       }
       Appender appender = byName.get(name);
       if (appender == null) {
-        appender = fs.appender(file.id()).writer(name).open();
+        appender = fs.appender(file.id()).writer(name).marksInUse(false).open();
         byName.put(name, appender);
       }
       return appender;

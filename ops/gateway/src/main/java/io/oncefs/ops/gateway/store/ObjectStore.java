@@ -222,10 +222,12 @@ public final class ObjectStore {
       withParent(
           object,
           () -> {
-            if (conditions.ifMatch() == null) {
-              upload.publish();
-            } else {
+            if (conditions.ifMatch() != null) {
               upload.publish(matching(object, conditions));
+            } else if (overwrite) {
+              createOrReplace(object, upload::publishIfAbsent, upload::publish);
+            } else {
+              upload.publish();
             }
           });
     } catch (AlreadyExists exists) {
@@ -287,13 +289,36 @@ public final class ObjectStore {
     if (conditions.ifMatch() != null) {
       fs.replace(staged, object.path(), matching(object, conditions));
     } else if (conditions.ifNoneMatch() == null) {
-      fs.replace(staged, object.path());
+      createOrReplace(
+          object,
+          () -> fs.rename(staged, object.path()),
+          condition -> fs.replace(staged, object.path(), condition));
     } else {
       try {
         fs.rename(staged, object.path());
       } catch (AlreadyExists exists) {
         throw taken(object);
       }
+    }
+  }
+
+  /** Replaces a file if it meets a condition. */
+  private interface Replacement {
+    void run(FileCondition condition) throws IOException;
+  }
+
+  /** Publishes an upload without conditions, unless that would replace an active log. */
+  private void createOrReplace(ObjectPath object, Change create, Replacement replace)
+      throws IOException {
+    try {
+      create.run();
+    } catch (AlreadyExists exists) {
+      FileInfo current = fs.stat(object.path());
+      if (current.directory()) {
+        throw taken(object);
+      }
+      ActiveLogs.refuseToReplace(fs, current);
+      replace.run(unchanged(current));
     }
   }
 

@@ -53,6 +53,7 @@ public final class S3Error extends IOException {
     BucketAlreadyExists(409),
     BucketAlreadyOwnedByYou(409),
     BucketNotEmpty(409),
+    OperationAborted(409),
     SegmentGone(410),
     MissingContentLength(411),
     PreconditionFailed(412),

@@ -114,7 +114,7 @@ final class AnonymousWriters {
       Appender appender = idle.asMap().remove(key);
       if (appender == null) {
         ReusableWriter writer = writers.get(key.caller().user(), user -> new ReusableWriter());
-        appender = key.caller().fs().appender(key.file()).reuse(writer).open();
+        appender = key.caller().fs().appender(key.file()).reuse(writer).marksInUse(false).open();
       }
       shared.opened.complete(appender);
     } catch (OnceFsException | RuntimeException | Error failed) {

@@ -37,7 +37,8 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
     StreamFile.Span forked = end(from);
     StreamOffset end = forked.start();
     OnceFs fs = from.fs();
-    FileInfo clone = fs.clone(source, path);
+    FileInfo clone =
+        from.info().inSnapshot() ? cloneWithoutWriters(fs, path) : fs.clone(source, path);
     // The clone was made by path, and after the offset was checked.
     if (fs.channel(source).info().id() != from.info().id()
         || !from.hasBytesBefore(end, from.channel().range(end.truncations()))) {
@@ -61,6 +62,17 @@ public record Fork(String source, @Nullable String offset, long subOffset) {
         from,
         forked,
         new StreamOffset(clone.id(), fs.channel(path).range(0).truncations(), end.position(), 0));
+  }
+
+  /** The clone of a snapshot would continue its producers, but the clone of that clone does not. */
+  private FileInfo cloneWithoutWriters(OnceFs fs, String path) throws IOException {
+    String between = path + "-source";
+    try {
+      fs.clone(source, between);
+      return fs.clone(between, path);
+    } finally {
+      StreamCreation.discard(fs, between);
+    }
   }
 
   /** Returns the span that begins where the fork diverges. */

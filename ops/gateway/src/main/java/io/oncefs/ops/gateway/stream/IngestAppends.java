@@ -150,7 +150,11 @@ public final class IngestAppends {
                     stream.appendBytesMax(), new ProducerParts(stream, producer, batch.checksum()));
               }
             });
-    if (whole != null && whole.length > 0 && accepted.end() >= 0) {
+    if (accepted.end() < 0 && whole == null) {
+      Repetitions.requireSameParts(stream, producer, batch.checksum());
+    } else if (accepted.end() < 0 && whole != null) {
+      Repetitions.requireSame(stream, producer, whole);
+    } else if (whole != null && whole.length > 0) {
       noteLineEnd(stream, accepted.end());
     }
     return new Result(stream, accepted.end() < 0, accepted.latest());

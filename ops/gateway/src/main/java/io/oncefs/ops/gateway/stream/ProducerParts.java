@@ -45,12 +45,20 @@ final class ProducerParts implements LineBatch.Sink {
     this.accepted = producer.seq() << LINE_BITS;
   }
 
+  static String bodyWriterOf(Producer producer) {
+    return "producer-body:" + producer.epoch() + ":" + producer.id();
+  }
+
+  static long bodySequence(Producer producer, int checksum) {
+    return (producer.seq() << LINE_BITS) + Math.max(1, checksum >>> 1);
+  }
+
   private static void requireSameBody(StreamFile stream, Producer producer, int checksum)
       throws IOException {
-    String name = "producer-body:" + producer.epoch() + ":" + producer.id();
+    String name = bodyWriterOf(producer);
     SharedWriter bodies = stream.fs().sharedWriter(stream.info().id(), stream.writerName(name));
     long start = producer.seq() << LINE_BITS;
-    long own = start + Math.max(1, checksum >>> 1);
+    long own = bodySequence(producer, checksum);
     long recorded = bodies.lastSequence();
     for (int i = 0; recorded <= start; i++) {
       if (i == ATTEMPTS_MAX) {

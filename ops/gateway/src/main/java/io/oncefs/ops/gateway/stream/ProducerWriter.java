@@ -22,7 +22,8 @@ final class ProducerWriter {
    * An accepted request.
    *
    * @param latest the producer's latest stored request
-   * @param end the position after the new record; -1 if the request was a duplicate
+   * @param end the position after the new record; -1 if the request's number was already used. The
+   *     caller must then check that it was used for the same body.
    */
   record Accepted(Producer latest, long end) {}
 
@@ -97,7 +98,7 @@ final class ProducerWriter {
     }
   }
 
-  /** Returns the producer's latest request if this one is stored, and otherwise null. */
+  /** Returns the producer's latest request if it has used this one's number, and otherwise null. */
   @Nullable Producer findStored(Producer request) throws IOException {
     long last = writer.lastSequence();
     return last < request.sequence() ? null : request.unlessFenced(last);

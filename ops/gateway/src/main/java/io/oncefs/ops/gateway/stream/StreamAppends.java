@@ -115,6 +115,9 @@ public final class StreamAppends {
                   : previous -> registerOf(stream).reserve(stream, seq, producer, previous));
       latest = accepted.latest();
       end = accepted.end();
+      if (end < 0) {
+        Repetitions.requireSame(stream, producer, bytes);
+      }
     } else if (seq != null) {
       end = registerOf(stream).append(stream, seq, bytes);
     } else if (request.close()) {
@@ -186,6 +189,10 @@ public final class StreamAppends {
       throw StreamError.conflict("the stream is closed")
           .with("Stream-Closed", true)
           .with("Stream-Next-Offset", end);
+    }
+    // The protocol demands that a repeated close succeeds, whatever its body.
+    if (producer != null && body.length > 0 && !(request.close() && producer.equals(latest))) {
+      Repetitions.requireSame(stream, producer, encode(stream, request.type(), body));
     }
     return new Result(stream, end, false, true, latest);
   }

@@ -55,18 +55,18 @@ public final class StreamCreation {
     this.entropy = entropy;
   }
 
-  /** Creates a stream, unless one with the same settings exists. The body is then ignored. */
+  /** Creates a stream, unless one exists that has the same settings and begins with the body. */
   public Result create(Caller caller, String path, Request request, byte[] body)
       throws IOException {
     try {
-      Result existing = find(caller, path, request);
+      Result existing = find(caller, path, request, body);
       if (existing != null) {
         return existing;
       }
       try {
         return new Result(build(caller, path, request, body), true);
       } catch (AlreadyExists meanwhile) {
-        existing = find(caller, path, request);
+        existing = find(caller, path, request, body);
         if (existing == null) {
           throw StreamError.conflict(
               "an expired stream is at " + path + ", and could not be deleted");
@@ -78,7 +78,8 @@ public final class StreamCreation {
     }
   }
 
-  private @Nullable Result find(Caller caller, String path, Request request) throws IOException {
+  private @Nullable Result find(Caller caller, String path, Request request, byte[] body)
+      throws IOException {
     StreamFile stream;
     try {
       stream = streams.open(caller, path);
@@ -95,6 +96,14 @@ public final class StreamCreation {
         || request.closed() != stream.info().finished()) {
       throw StreamError.conflict(
           "the stream exists with another content type, expiry, source or state; HEAD shows them");
+    }
+    byte[] bytes = encode(config.type(), body);
+    long start =
+        fork == null || config.ancestry().isEmpty() ? 0 : config.ancestry().get(0).position();
+    if (bytes.length > 0 && !Repetitions.hasBytes(stream, start, bytes)) {
+      throw StreamError.conflict(
+          "the stream exists, and does not begin with this body; nothing was stored. Append it with"
+              + " POST");
     }
     return new Result(stream, false);
   }
@@ -204,7 +213,7 @@ public final class StreamCreation {
     return type.isJson() && body.length > 0 ? JsonLines.fromBody(body) : body;
   }
 
-  private static void discard(OnceFs fs, String staged) {
+  static void discard(OnceFs fs, String staged) {
     try {
       if (fs.exists(staged)) {
         fs.delete(staged, false);

@@ -16,6 +16,7 @@ import io.oncefs.ops.sim.flood.FloodWorkload;
 import io.oncefs.ops.sim.lock.LockWorkload;
 import io.oncefs.ops.sim.mirror.LiveSwitchover;
 import io.oncefs.ops.sim.nemesis.Nemesis;
+import io.oncefs.ops.sim.reuse.ReuseWorkload;
 import io.oncefs.ops.sim.shared.SharedWriterWorkload;
 import io.oncefs.ops.sim.tier.LiveRestore;
 import io.oncefs.ops.sim.tier.RestoreWorkload;
@@ -71,6 +72,9 @@ final class Applications {
             : null;
     if (scenario.has(Feature.FLOOD)) {
       add(new FloodWorkload(cluster, run, operations));
+    }
+    if (scenario.has(Feature.REUSE)) {
+      add(new ReuseWorkload(cluster, run, operations));
     }
     if (scenario.has(Feature.TIMES)) {
       add(new TimeWorkload(cluster, run, operations));

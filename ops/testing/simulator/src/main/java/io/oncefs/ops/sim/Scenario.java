@@ -91,6 +91,7 @@ record Scenario(
             case LOCKS -> new SplittableRandom(seed * 18_321);
             case MANY_LOGS -> new SplittableRandom(seed * 2_003);
             case NEAR_CLIENTS -> new SplittableRandom(seed * 29);
+            case REUSE -> new SplittableRandom(seed * 7_919);
             default -> random;
           };
       if (draw.nextDouble() < each.chance) {
@@ -98,9 +99,13 @@ record Scenario(
       }
     }
     if (Math.abs(seed) < FIRST_SEED_WITH_ALL_FEATURES) {
-      features.removeAll(Set.of(Feature.MANY_LOGS, Feature.NEAR_CLIENTS));
+      features.removeAll(Set.of(Feature.MANY_LOGS, Feature.NEAR_CLIENTS, Feature.REUSE));
     }
     drawDisruption(new SplittableRandom(~seed).split().split(), features);
+    if (features.contains(Feature.UPGRADE) || features.contains(Feature.ARCHIVE_RESTORE)) {
+      // Its checks need the newest level, and cannot take entries back.
+      features.remove(Feature.REUSE);
+    }
     if (plan.workload() != Workload.SWARM) {
       features.removeAll(EnumSet.range(Feature.APPENDS, Feature.SHARED_WRITERS));
       features.removeAll(EnumSet.range(Feature.CONSUMERS, Feature.LOCKS));

@@ -124,6 +124,8 @@ public enum Workload {
    * it is named.
    */
   MANY_LOGS(2, 3, 3, 3, 500, 4, 50, 40),
+  /** Producers reuse their names and sequences. It runs only when it is named. */
+  REUSE(0, 2, 0, 2, 500, 2, 50, 150),
   /**
    * Like {@link #SWARM}, but always with readers that start at times, and with few other
    * applications. It runs only when it is named.
@@ -264,6 +266,7 @@ public enum Workload {
       case SHARED -> EnumSet.of(Feature.SHARED_WRITERS);
       case CONSUME -> EnumSet.of(Feature.CONSUMERS);
       case MANY_LOGS -> EnumSet.of(Feature.APPENDS, Feature.MANY_LOGS);
+      case REUSE -> EnumSet.of(Feature.REUSE);
       case FLOOD -> EnumSet.of(Feature.FLOOD);
       case LOST_COMMITS ->
           EnumSet.of(Feature.ARCHIVE_RESTORE, Feature.ARCHIVE, Feature.BANK, Feature.CONSUMERS);

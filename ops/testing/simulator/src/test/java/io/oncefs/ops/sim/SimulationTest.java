@@ -50,6 +50,7 @@ class SimulationTest {
           new Seeds(Workload.EDITS, 2, 30),
           new Seeds(Workload.BANK, 2, 30),
           new Seeds(Workload.SHARED, 2, 30),
+          new Seeds(Workload.REUSE, 2, 12),
           new Seeds(Workload.CONSUME, 2, 8),
           new Seeds(Workload.LOST_COMMITS, 1, 3),
           new Seeds(Workload.FLOOD, 2, 8),

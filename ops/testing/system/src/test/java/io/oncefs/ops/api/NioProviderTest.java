@@ -34,6 +34,7 @@ import io.oncefs.ops.testbed.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -51,6 +52,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -62,6 +64,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -71,6 +75,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the {@code java.nio.file} provider does that the default file system cannot show. */
 @Timeout(120)
@@ -92,6 +98,34 @@ class NioProviderTest {
   @AfterEach
   void closeFileSystem() throws IOException {
     directory.getFileSystem().close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anInterruptLosesNoLines(boolean whileWaiting) throws Exception {
+    Thread worker = Thread.currentThread();
+    AtomicBoolean writing = new AtomicBoolean(whileWaiting);
+    Thread interrupter =
+        Thread.ofPlatform()
+            .start(() -> {
+              while (writing.get()) {
+                worker.interrupt();
+                LockSupport.parkNanos(100_000);
+              }
+            });
+    try (PrintWriter out =
+        new PrintWriter(
+            Files.newBufferedWriter(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND))) {
+      IntStream.range(0, 10_000).forEach(i -> out.println("line " + i));
+      worker.interrupt();
+    } finally {
+      writing.set(false);
+      while (interrupter.isAlive()) {
+        Thread.onSpinWait();
+      }
+    }
+    assertTrue(Thread.interrupted());
+    assertEquals(10_000, Files.readAllLines(file).size());
   }
 
   @Test

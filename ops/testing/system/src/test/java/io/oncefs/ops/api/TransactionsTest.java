@@ -31,6 +31,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,62 @@ class TransactionsTest {
       }
     }
     assertEquals("#1#5", text(fs, "/once"));
+  }
+
+  private CommitResult append(String name, long sequence, String path) throws IOException {
+    return fs.transactions().append(name, sequence, Map.of(path, utf8("#" + sequence)));
+  }
+
+  @Test
+  void aSequenceIsNoDuplicateForOtherFiles() throws Exception {
+    append("load", 1, "/load/orders");
+    append("load", 2, "/load/returns");
+    for (long sequence : new long[] {1, 2}) {
+      OutOfSequence refusal =
+          assertThrows(OutOfSequence.class, () -> append("load", sequence, "/load/invoices"));
+      assertEquals(2, refusal.lastSequence());
+      assertTrue(refusal.getMessage().contains(sequence == 1 ? "/load/orders" : "/load/returns"));
+    }
+    assertThrows(OutOfSequence.class, () -> append("load", 1, "/load/returns"));
+    assertFalse(fs.exists("/load/invoices"));
+
+    try (Transaction repeat = fs.transaction("load", 1)) {
+      repeat.append("/load/orders", utf8("recomputed"));
+      repeat.append("/load/invoices", new byte[0]);
+      repeat.append("/load/invoices", InputStream.nullInputStream());
+      assertEquals(List.of(), repeat.commit().parts());
+    }
+    try (Transaction other = fs.transaction("load", 2)) {
+      assertThrows(
+          OutOfSequence.class,
+          () -> other.append("/load/invoices", new ByteArrayInputStream(utf8("new"))));
+      assertThrows(OutOfSequence.class, other::commit);
+    }
+  }
+
+  @Test
+  void aSequenceIsNoDuplicateOnceItsFileIsGone() throws Exception {
+    append("rerun", 1, "/rerun/out");
+    fs.rename("/rerun/out", "/rerun/moved");
+    assertTrue(append("rerun", 1, "/rerun/moved").duplicate());
+    fs.delete("/rerun/moved", false);
+    assertThrows(OutOfSequence.class, () -> append("rerun", 1, "/rerun/moved"));
+    fs.create("/rerun/out");
+    assertThrows(OutOfSequence.class, () -> append("rerun", 1, "/rerun/out"));
+  }
+
+  @Test
+  void aLowerSequenceThatWasNeverBegunIsRefused() throws Exception {
+    append("daily", 20270102, "/daily");
+    assertThrows(OutOfSequence.class, () -> fs.transaction("daily", 20270101));
+  }
+
+  @Test
+  void aPreparedSequenceIsNotResumedForOtherFiles() throws Exception {
+    long id = prepare("resume", "/resume/a");
+    assertThrows(OutOfSequence.class, () -> append("resume", 1, "/resume/b"));
+    assertEquals(State.PREPARED, fs.transactions().get(id).state());
+    fs.transactions().abort(id);
   }
 
   @Test

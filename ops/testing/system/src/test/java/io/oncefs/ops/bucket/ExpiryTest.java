@@ -197,6 +197,22 @@ class ExpiryTest {
   }
 
   @Test
+  void anOpenAppenderKeepsItsFileUnlessItIsOnlyCached() throws Exception {
+    fs.mkdirs("/logs");
+    exits(0, "retention set /logs --max-age 4s --delete-emptied");
+    try (Appender open = fs.appender("/logs/open.log").writer("app").open();
+        Appender cached = fs.appender("/logs/cached.log").marksInUse(false).open()) {
+      open.append(LINE);
+      cached.append(LINE);
+      writeFinished("/logs/later.log");
+      writeFinished("/logs/latest.log");
+      until(() -> !fs.exists("/logs/cached.log") && !fs.exists("/logs/later.log"));
+      assertEquals(1, fs.writers("/logs/open.log").find("app").orElseThrow().lastSequence());
+    }
+    until(() -> !fs.exists("/logs/open.log"));
+  }
+
+  @Test
   void dfCountsWhatIsTrimmedOrLocked() throws Exception {
     writeFinished("/logs/trimmed");
     fs.trim("/logs/trimmed", 1_200);

@@ -98,6 +98,33 @@ class IngestTest {
   }
 
   @Test
+  void anotherBodyUnderAUsedNumberIsRefused() throws IOException {
+    createWithSmallChunks("/logs/restart");
+    List<String> bodies = List.of(numbered(0, 1), numbered(1, 200), numbered(201, 1));
+    for (int seq = 0; seq < bodies.size(); seq++) {
+      assertEquals(200, ingest(a, "/logs/restart", bodies.get(seq), producer("p", 0, seq)));
+    }
+    for (int seq = 0; seq < bodies.size(); seq++) {
+      assertEquals(204, ingest(b, "/logs/restart", bodies.get(seq), producer("p", 0, seq)));
+      assertEquals(409, ingest(b, "/logs/restart", numbered(500, 1), producer("p", 0, seq)));
+      assertEquals(409, ingest(b, "/logs/restart", numbered(500, 200), producer("p", 0, seq)));
+    }
+    assertContent(numbered(0, 202), "/logs/restart");
+  }
+
+  @Test
+  void anEndpointMayEndWithASlashOrHaveTheParameterObjects() throws IOException {
+    List<String> ends =
+        List.of("/", "//v1/logs", "/v1/logs/", "/v1/logs//v1/logs", "?objects=true");
+    for (String each : ends) {
+      assertEquals(200, ingest(a, "/logs/slash" + each, "404", JSON), each);
+    }
+    assertContent("{\"message\":\"404\"}\n".repeat(ends.size()), "/logs/slash");
+    assertEquals(404, ingest(a, "/logs/slash//v1/traces/", "{}", JSON));
+    assertEquals(400, ingest(a, "//", "{}", JSON));
+  }
+
+  @Test
   void concurrentFirstRequestsCreateOneJsonStream() {
     List<CompletableFuture<HttpResponse<String>>> answers =
         Stream.of(a, b, a, b)
@@ -233,7 +260,6 @@ class IngestTest {
     }
     assertEquals(404, ingest(a, "/logs/never/v1/traces", "x"));
     assertEquals(400, ingest(a, "/logs/never", "x", "Stream-Seq: 1"));
-    assertEquals(400, ingest(a, "/logs/never?objects=yes", "1", JSON));
     assertEquals(400, ingest(a, "/logs/never", "{\"resourceLogs\":[1]}", JSON));
     assertFalse(fs.exists("/logs/never"));
   }

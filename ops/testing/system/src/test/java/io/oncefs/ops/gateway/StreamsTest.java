@@ -87,6 +87,9 @@ class StreamsTest {
     /** The position of each offset that is still valid. */
     final Map<String, Integer> offsets = new HashMap<>();
 
+    /** The body of each stored request, by its producer, epoch and sequence. */
+    final Map<List<?>, String> bodies = new HashMap<>();
+
     String lastSeq = "";
     boolean closed;
 
@@ -96,7 +99,11 @@ class StreamsTest {
       if (last != null && epoch < last[0]) {
         return 403;
       } else if (last != null && epoch == last[0] && seq <= last[1]) {
-        closed |= close && seq == last[1];
+        boolean repeatsClose = close && seq == last[1];
+        if (!(repeatsClose && closed) && !body.equals(bodies.get(List.of(id, epoch, seq)))) {
+          return 409;
+        }
+        closed |= repeatsClose;
         return 204;
       } else if (closed) {
         return 409;
@@ -107,6 +114,7 @@ class StreamsTest {
       }
       lastSeq = streamSeq == null ? lastSeq : streamSeq;
       producers.put(id, new int[] {epoch, seq});
+      bodies.put(List.of(String.valueOf(id), epoch, seq), body);
       content.append(body);
       closed = close;
       return id == null ? 204 : 200;
@@ -134,6 +142,8 @@ class StreamsTest {
         int length = random.nextInt(model.content.length() + 1);
         fs.truncate(path, length);
         model.content.setLength(length);
+        // Their records may have been freed, so a repeat of them has no certain answer.
+        model.bodies.clear();
         model.offsets.values().removeIf(position -> position > length);
       } else if (choice < 70 && (model.closed || random.nextInt(4) == 0)) {
         assertEquals(204, gateway.status("DELETE", path, ""));
@@ -183,7 +193,11 @@ class StreamsTest {
         Stream.of(TEXT, close ? CLOSE : null, streamSeq == null ? null : "Stream-Seq: " + streamSeq)
             .filter(Objects::nonNull)
             .toArray(String[]::new);
-    String body = "<" + step + ">";
+    String fresh = "<" + step + ">";
+    String body =
+        random.nextInt(4) == 0
+            ? fresh
+            : model.bodies.getOrDefault(List.of(String.valueOf(id), epoch, seq), fresh);
     HttpResponse<String> response =
         gateway.send("POST", path, body, id == null ? headers : producer(id, epoch, seq, headers));
     assertEquals(
@@ -191,6 +205,51 @@ class StreamsTest {
         response.statusCode(),
         "step " + step + ": " + response.body());
     return response.statusCode();
+  }
+
+  @Test
+  void aProducerThatRestartsAtZeroIsRefused() throws Exception {
+    a.send("PUT", "/restart", "", JSON);
+    for (int seq = 0; seq < 3; seq++) {
+      assertEquals(
+          200, a.status("POST", "/restart", "{\"n\": " + seq + "}", producer("web", 0, seq, JSON)));
+      fs.seal(fs.stat("/restart").id());
+    }
+    for (int seq = 0; seq < 3; seq++) {
+      assertEquals(
+          204, b.status("POST", "/restart", "{\"n\":" + seq + "}", producer("web", 0, seq, JSON)));
+      assertEquals(
+          409, b.status("POST", "/restart", "{\"n\":7}", producer("web", 0, seq, JSON, CLOSE)));
+    }
+    assertFalse(fs.stat("/restart").finished());
+  }
+
+  @Test
+  void aRepeatedPutNeedsTheSameBody() {
+    assertEquals(201, a.status("PUT", "/put", "[1, 2]", JSON));
+    assertEquals(204, a.status("POST", "/put", "3", JSON));
+    assertEquals(200, b.status("PUT", "/put", "[1,2]", JSON));
+    assertEquals(200, b.status("PUT", "/put", "", JSON));
+    assertEquals(409, b.status("PUT", "/put", "[4]", JSON));
+
+    String fork = "Stream-Forked-From: /put";
+    assertEquals(201, a.status("PUT", "/put-fork", "5", JSON, fork));
+    assertEquals(200, b.status("PUT", "/put-fork", "5", JSON, fork));
+    assertEquals(409, b.status("PUT", "/put-fork", "1", JSON, fork));
+  }
+
+  @Test
+  void aReinstatedStreamKeepsItsProducersButAForkOfTheSnapshotDoesNot() throws Exception {
+    a.send("PUT", "/saved/s", "", TEXT);
+    assertEquals(200, a.status("POST", "/saved/s", "one", producer("web", 0, 0, TEXT)));
+    fs.createSnapshot("/saved", "/saved-monday");
+    fs.clone("/saved-monday/s", "/saved/back");
+    assertEquals(
+        201, a.status("PUT", "/saved/fork", "", TEXT, "Stream-Forked-From: /saved-monday/s"));
+
+    assertEquals(204, a.status("POST", "/saved/back", "one", producer("web", 0, 0, TEXT)));
+    assertEquals(200, a.status("POST", "/saved/fork", "two", producer("web", 0, 0, TEXT)));
+    assertEquals(3, fs.list("/saved").size());
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.oncefs.client.MirrorInfo;
 import io.oncefs.client.MirrorOptions;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OutOfSequence;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadOnly;
@@ -204,6 +205,43 @@ class MirrorTest {
       assertTrue(each.err().contains("behind-new"), each::err);
       assertFalse(each.err().contains("behind-old"), each::err);
     }
+  }
+
+  @Test
+  void aForcedPromotionWithinOneClusterMakesNoDuplicateOfAnUncopiedCommit() throws IOException {
+    mirrorLocallyOnce("/forced");
+    appendAs("forced-new", "/forced/in/log");
+    west.promoteMirror("/forced/copy", true);
+
+    assertThrows(OutOfSequence.class, () -> appendAs("forced-new", "/forced/copy/log"));
+    appendAs("forced-old", "/forced/in/log");
+    assertEquals("line\nline\n", text(west, "/forced/in/log"));
+  }
+
+  @Test
+  void aPromotedCopyKnowsTheFilesOfEachSequenceAndTheWritersOfAReinstatedFile() throws IOException {
+    Map<String, byte[]> first = Map.of("/files/a", "a".getBytes(UTF_8));
+    Map<String, byte[]> second = Map.of("/files/b", "b".getBytes(UTF_8));
+    east.transactions().append("files", 1, first);
+    east.transactions().append("files", 2, first);
+    append(east, "/files-saved/log", 1, "one");
+    east.createSnapshot("/files-saved", "/files-monday");
+    Mirror mirror = mirror("/files");
+    try (mirror) {
+      awaitCaughtUp("/files");
+      east.transactions().append("files", 3, second);
+      east.transactions().append("files", 5, first);
+      east.clone("/files-monday/log", "/files/log");
+      awaitCaughtUp("/files");
+      west.promoteMirror("/files", false);
+    }
+
+    assertTrue(west.transactions().append("files", 1, first).duplicate());
+    assertTrue(west.transactions().append("files", 3, second).duplicate());
+    assertTrue(west.transactions().append("files", 5, first).duplicate());
+    assertThrows(OutOfSequence.class, () -> west.transactions().append("files", 4, first));
+    assertThrows(OutOfSequence.class, () -> west.transactions().append("files", 5, second));
+    assertEquals(1, west.writers("/files/log").find("shipper").orElseThrow().lastSequence());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file.follow;
 
 import io.oncefs.client.AppendResult;
+import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -84,14 +85,15 @@ public final class LogFollower implements Closeable {
    */
   public void run() throws IOException, InterruptedException, CommandFailure {
     start();
-    InUseMark mark = new InUseMark(shipment);
-    while (true) {
-      mark.renewIfDue();
-      if (!shipRound()) {
-        if (shipment.once() && shippers.values().stream().noneMatch(this::isWaiting)) {
-          break;
+    // The file holds the shipper's positions, so it must stay in use even while there is no log.
+    try (Appender _ = shipment.fs().appender(shipment.path()).open()) {
+      while (true) {
+        if (!shipRound()) {
+          if (shipment.once() && shippers.values().stream().noneMatch(this::isWaiting)) {
+            break;
+          }
+          Threads.pause(Shipment.POLL);
         }
-        Threads.pause(Shipment.POLL);
       }
     }
     if (gaps > 0) {

@@ -307,6 +307,10 @@ public final class ClusterTree implements FileTree {
       fs.truncate(path, length);
     }
     copyRecordEnds(source.path(), path);
+    if (cloning && metadata instanceof RestoredMetadata) {
+      // Unlike a clone, it lacks its writers, which would append their records again.
+      fs.finish(path);
+    }
   }
 
   /** Gives a copy that is not a clone the record ends of its source. It lacks the trimmed bytes. */

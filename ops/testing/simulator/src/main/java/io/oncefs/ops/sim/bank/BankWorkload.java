@@ -282,7 +282,8 @@ public final class BankWorkload extends SwitchableWorkload {
     }
     for (Part each : status.parts()) {
       int account = accounts(site).indexOf(each.target());
-      if (account >= 0) {
+      // The answer for an earlier sequence has only the files, which ReuseWorkload checks.
+      if (account >= 0 && !each.isOutline()) {
         acknowledgedLengths[account] =
             Math.max(
                 acknowledgedLengths[account],

@@ -31,6 +31,8 @@ public enum Check {
   LOOKUP("a lookup saw every rename that was known before"),
   POSTING("an acknowledged transfer or deposit was in its account, at its offset"),
   REPORTED_COMMIT("a transaction that was reported as committed was in the log"),
+  DUPLICATE_TRANSACTION("a repeated transaction was a duplicate in exactly the files that had it"),
+  REINSTATED_RECORD("a record was at its offset in a log that was reinstated from snapshots"),
   REFUSED_AS_FINISHED("a shared writer's record that was refused as too late was not stored"),
   DISRUPTED_CALL("a call succeeded during a restore or a switchover"),
   ACCOUNT_LENGTH("an account had to keep all of a length that was seen or acknowledged"),

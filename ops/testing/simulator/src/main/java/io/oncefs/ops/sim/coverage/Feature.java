@@ -56,6 +56,8 @@ public enum Feature {
    * The clients are in the chunkservers' racks, if those have any, and open files with one lookup.
    */
   NEAR_CLIENTS(0.4),
+  /** Jobs reuse transaction names and sequences, and a log is reinstated under its writers. */
+  REUSE(0.25),
   /** Administrators try to erase locked trees, also by destroying a key or reversing a mirror. */
   LOCKS(0.25),
   /** The masters are restored from a survivor in the middle of the run, which loses no entry. */

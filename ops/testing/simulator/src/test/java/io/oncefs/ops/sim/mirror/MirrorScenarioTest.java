@@ -308,7 +308,9 @@ class MirrorScenarioTest {
     west.await(west.promote("/logs"));
     assertEquals(4, west.lastSequence("job"));
     assertEquals(Kind.PRECONDITION_FAILED, west.failureOf(west.begin("job", 2)));
-    assertEquals(State.COMMITTED, west.await(west.begin("job", 3)).state());
+    // A commit without bytes has no event, so the copy does not know whether it was ever begun.
+    assertEquals(Kind.PRECONDITION_FAILED, west.failureOf(west.begin("job", 3)));
+    assertEquals(State.COMMITTED, west.await(west.begin("job", 1)).state());
   }
 
   @Test

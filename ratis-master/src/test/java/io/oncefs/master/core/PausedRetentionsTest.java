@@ -1,8 +1,10 @@
 package io.oncefs.master.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.master.core.feed.EventRecorder;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.PausedRetentions;
 import io.oncefs.master.core.namespace.PropertyIndex;
@@ -70,6 +72,12 @@ class PausedRetentionsTest {
       state.apply(new Command.RaiseFeatureLevel(level));
     }
 
+    Retention copied(String path) {
+      return state.read(rows ->
+          EventRecorder.stateOf(rows, new FileTree(rows).walk(new FilePath(path)).found())
+              .retention());
+    }
+
     /** Returns where the retention of each file is set. */
     List<String> applied() {
       return state.read(rows -> {
@@ -101,6 +109,22 @@ class PausedRetentionsTest {
       assertEquals(model.applied(), tree.applied(), "seed " + seed);
     }
     assertTrue(endangered > 20, endangered + " trees needed a pause");
+  }
+
+  @Test
+  void aCopyGetsAnExemptionInThePlaceOfAPausedRetention() {
+    int paused = 0;
+    for (int seed = 0; seed < 50; seed++) {
+      Tree tree = new Tree(seed);
+      tree.raiseTo(tree.state.read(LevelFloor::target));
+      for (String path : tree.state.read(PausedRetentions::paths)) {
+        assertEquals(Retention.FOREVER, tree.copied(path), "seed " + seed);
+        tree.setAgain.get(path).run();
+        assertNotEquals(Retention.FOREVER, tree.copied(path), "seed " + seed);
+        paused++;
+      }
+    }
+    assertTrue(paused > 5, paused + " retentions were paused");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.feed.FeedIndex.EventKey;
 import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.PausedRetentions;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -203,15 +204,18 @@ public final class EventRecorder {
   /** Returns the properties of a row that a mirror copies. */
   public static EntryState stateOf(RowSource rows, FileRow row) {
     RetentionRow retention = rows.rows(NamespaceTables.RETENTION).get(row.id());
-    return new EntryState(
-        row.options(),
-        new PermissionIndex(rows).of(row),
-        new PropertyIndex(rows).attributes(row.id()),
-        retention == null ? null : retention.retention(),
-        retention == null ? null : rows.rows(NamespaceTables.RETENTION_USERS).get(row.id()),
-        Counters.level(rows).includes(FeatureLevel.V9)
-            ? new PropertyIndex(rows).extrasOf(row)
-            : null);
+    EntryState state =
+        new EntryState(
+            row.options(),
+            new PermissionIndex(rows).of(row),
+            new PropertyIndex(rows).attributes(row.id()),
+            retention == null ? null : retention.retention(),
+            retention == null ? null : rows.rows(NamespaceTables.RETENTION_USERS).get(row.id()),
+            Counters.level(rows).includes(FeatureLevel.V9)
+                ? new PropertyIndex(rows).extrasOf(row)
+                : null);
+    // A copy has no pauses, so the retention would apply there to the files that it spares here.
+    return retention != null && PausedRetentions.isPaused(rows, row.id()) ? state.exempt() : state;
   }
 
   private void changed(Kind kind, FileRow row, Subject subject) {

@@ -49,8 +49,12 @@ public final class PausedRetentions {
    */
   static boolean isAnyPaused(RowSource rows, List<FileRow> holders) {
     return holders.size() > 1
-        && behind(rows, holders).stream()
-            .anyMatch(each -> rows.rows(NamespaceTables.RETENTIONS_PAUSED).get(each) != null);
+        && behind(rows, holders).stream().anyMatch(each -> isPaused(rows, each));
+  }
+
+  /** Whether the retention of this entry is paused. */
+  public static boolean isPaused(RowSource rows, FileId entry) {
+    return rows.rows(NamespaceTables.RETENTIONS_PAUSED).get(entry) != null;
   }
 
   /**

@@ -149,7 +149,9 @@ public final class PropertyIndex {
     MirrorIndex.Enclosing mirror = new MirrorIndex(source).enclosing(directory);
     for (FileRow each : directory.isInSnapshot() ? List.<FileRow>of() : tree.lineage(directory)) {
       if (hasAdministratorsRetention(each.id())) {
-        return retentionOn(each).row().retention();
+        return PausedRetentions.isPaused(source, each.id())
+            ? FileProperties.Retention.FOREVER
+            : retentionOn(each).row().retention();
       } else if (mirror != null
           && each.id().equals(mirror.directory())
           && !mirror.row().stage().isSource()) {

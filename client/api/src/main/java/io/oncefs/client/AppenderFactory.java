@@ -131,6 +131,21 @@ final class AppenderFactory implements AutoCloseable {
     }
   }
 
+  /** Opens the temporary file of an upload. */
+  Appender upload(String path, @Nullable Long maxUnacked) throws OnceFsException {
+    AppenderSettings settings = maxUnacked == null ? defaults : defaults.withMaxUnacked(maxUnacked);
+    FileStatus status = namespace.file(path);
+    requireWritable(status);
+    return markInUse(
+        await(
+            session.uploader(status.file(), settings.writerSettings()),
+            status.file(),
+            status.path(),
+            status.options().chunkBytes(),
+            settings,
+            /* reused= */ false));
+  }
+
   /** Opens the staged file of a transaction. */
   Appender staged(FileId file, long chunkBytes) throws OnceFsException {
     return open(file, "", chunkBytes, null, defaults);

@@ -152,11 +152,7 @@ final class FileUploader {
     }
     long length = head.length();
     LastBytes last = new LastBytes();
-    AppenderBuilder appender = appenders.at(temporary.path()).create(false);
-    if (file.maxUnacked() != null) {
-      appender.maxUnacked(file.maxUnacked());
-    }
-    try (AppendStream out = appender.open().outputStream()) {
+    try (AppendStream out = appenders.upload(temporary.path(), file.maxUnacked()).outputStream()) {
       out.write(head.array(), head.arrayOffset(), head.length());
       last.add(head.array(), head.arrayOffset(), head.length());
       byte[] buffer = new byte[COPY_BYTES];

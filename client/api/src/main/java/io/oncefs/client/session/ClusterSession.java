@@ -43,6 +43,7 @@ import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.UploadWriter;
 import io.oncefs.protocol.WriterRow;
 import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.protocol.rpc.MasterCalls;
@@ -276,13 +277,23 @@ public final class ClusterSession implements AutoCloseable {
 
   /** Opens a new anonymous writer. */
   public CompletableFuture<AppendSession> appender(FileId file, WriterSettings writerSettings) {
+    return anonymous(file, UnaryOperator.identity(), writerSettings);
+  }
+
+  /** Opens the {@link UploadWriter} of a temporary file. */
+  public CompletableFuture<AppendSession> uploader(FileId file, WriterSettings writerSettings) {
+    return anonymous(file, UploadWriter::idFrom, writerSettings);
+  }
+
+  private CompletableFuture<AppendSession> anonymous(
+      FileId file, UnaryOperator<Id128> mark, WriterSettings writerSettings) {
     return current.context.onLoop(() ->
         CompletableFuture.completedFuture(
             register(
                 AppendSession.random(
                     current.context,
                     current.tails.get(file),
-                    writerIds.apply(current.context.host().entropy().nextId()),
+                    writerIds.apply(mark.apply(current.context.host().entropy().nextId())),
                     writerSettings))));
   }
 

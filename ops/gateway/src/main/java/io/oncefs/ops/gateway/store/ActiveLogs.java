@@ -4,6 +4,7 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.WriterInfo;
+import io.oncefs.protocol.UploadWriter;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -36,9 +37,7 @@ final class ActiveLogs {
     }
   }
 
-  /**
-   * An upload through the gateway has its digests. Any other has one writer, and ends with a seal.
-   */
+  /** An upload through the gateway has its digests. Any other has only its own writer. */
   private static boolean isWholeUpload(OnceFs fs, FileInfo file) throws IOException {
     byte[] digests = fs.attributeOfEach(List.of(file.path()), Digests.ATTRIBUTE).get(file.path());
     if (Digests.of(file, digests).areOfContent(file)) {
@@ -48,7 +47,9 @@ final class ActiveLogs {
     }
     try {
       List<WriterInfo> writers = fs.writers(file.id()).listIfSealed();
-      return writers.size() == 1 && writers.getFirst().state() == WriterInfo.State.CLOSED;
+      return writers.size() == 1
+          && !writers.getFirst().named()
+          && UploadWriter.is(writers.getFirst().writer());
     } catch (PermissionDenied notWritable) {
       // Its directory lets the caller replace the file, which it may not even be able to read.
       return digests == null && !isReadable(fs, file);

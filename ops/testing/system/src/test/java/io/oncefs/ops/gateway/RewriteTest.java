@@ -100,6 +100,15 @@ class RewriteTest {
   }
 
   @Test
+  void aSealedLogWithOneClosedWriterIsNoUpload() throws IOException {
+    try (Appender agent = fs.appender("/logs/once.csv").open()) {
+      agent.append(utf8("1,agent\n"));
+    }
+    fs.seal(fs.stat("/logs/once.csv").id());
+    assertProtected("once.csv");
+  }
+
+  @Test
   void ifMatchOrAQuietHourAllowsTheUpload() throws IOException {
     fs.append("/logs/matched", utf8("one"));
     String etag = s3.headObject(it -> it.bucket(BUCKET).key("matched")).eTag();

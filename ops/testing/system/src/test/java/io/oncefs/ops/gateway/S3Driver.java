@@ -1,10 +1,12 @@
 package io.oncefs.ops.gateway;
 
+import io.oncefs.client.OnceFs;
 import io.oncefs.permissions.Driver;
 import io.oncefs.permissions.Operation;
 import io.oncefs.permissions.Operation.Account;
 import io.oncefs.permissions.Operation.Kind;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,6 +23,7 @@ final class S3Driver implements Driver {
 
   private final Function<Account, S3Client> clients;
   private final Driver directories;
+  private final OnceFs admin;
   private int uploads;
   private int reads;
   private int listings;
@@ -29,7 +32,8 @@ final class S3Driver implements Driver {
   /**
    * @param directories sets the attributes of directories, most of which are no keys
    */
-  S3Driver(Function<Account, S3Client> clients, Driver directories) {
+  S3Driver(Function<Account, S3Client> clients, Driver directories, OnceFs admin) {
+    this.admin = admin;
     this.clients = clients;
     this.directories = directories;
   }
@@ -63,7 +67,13 @@ final class S3Driver implements Driver {
             s3.putObject(
                 it -> it.bucket(bucket).key(key).writeOffsetBytes((long) operation.number()),
                 RequestBody.fromBytes(BYTE));
-        case CREATE, REPLACE -> put(s3, bucket, key);
+        case CREATE -> put(s3, bucket, key);
+        case REPLACE -> {
+          // An upload replaces no log that has got an append in the last hour.
+          admin.setModifiedTime(
+              operation.path(), System.currentTimeMillis() - Duration.ofHours(2).toMillis());
+          put(s3, bucket, key);
+        }
         case COPY ->
             s3.copyObject(it ->
                 it.sourceBucket(bucket)

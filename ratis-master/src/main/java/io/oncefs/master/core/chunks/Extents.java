@@ -187,19 +187,25 @@ public final class Extents {
 
   /**
    * Like {@link #copy(FileRow, FileRow, List)} for a file in a snapshot, which also keeps the
-   * source's writer table. Usually one of its extents has that table. If the chunks that were
-   * appended to the source are all trimmed or cut off, the copy pins the last one.
+   * source's writer table. Usually its newest extent has that table. If the last sealed chunk has
+   * no readable bytes, the copy pins it.
    */
   public FileRow copyToSnapshot(FileRow source, FileRow copy, List<FileExtent> extents) {
     FileRow filled = copy(source, copy, extents);
-    ChunkId last = counters.supports(FeatureLevel.V12) ? lastSealed(source) : null;
-    ChunkRow kept = last == null ? null : lastUnmoved(extents, source.edits().firstOffset());
-    if (last == null
-        || (kept != null && (kept.file().equals(source.id()) || kept.id().equals(last)))) {
+    if (!counters.supports(FeatureLevel.V12)) {
       return filled;
     }
-    references.add(last, filled);
-    return store(filled.with(filled.edits().pinning(last)));
+    ChunkId last = lastSealed(source);
+    ChunkRow kept = lastUnmoved(extents, source.edits().firstOffset());
+    if (last == null) {
+      return kept == null ? filled : store(filled.with(filled.edits().withoutWriters()));
+    }
+    return kept != null && kept.id().equals(last) ? filled : store(pinInSnapshot(filled, last));
+  }
+
+  private FileRow pinInSnapshot(FileRow copy, ChunkId chunk) {
+    references.add(chunk, copy);
+    return copy.with(copy.edits().keepingWriters(chunk));
   }
 
   /**
@@ -209,6 +215,9 @@ public final class Extents {
   public FileRow reinstate(FileRow source, FileRow copy) {
     List<FileExtent> extents = readable(source);
     FileRow filled = copy(source, copy, extents);
+    if (source.edits().isWithoutWriters()) {
+      return filled;
+    }
     ChunkId pinned = source.edits().pinned();
     ChunkRow last =
         pinned != null
@@ -349,16 +358,28 @@ public final class Extents {
     if (waiting != null) {
       awaited.delete(chunk.id());
       FileRow copy = namespace.tree().row(waiting);
-      if (copy != null && !namespace.isDetached(waiting) && chunk.sealedLength() > 0) {
-        ChunkId earlier = copy.edits().pinned();
-        if (earlier != null) {
-          references.release(earlier, copy);
-        }
-        store(
-            borrow(copy.with(copy.edits().pinning(null)), chunk.id(), 0, chunk.sealedLength())
-                .modified(modifiedMillis));
+      if (copy != null && !namespace.isDetached(waiting)) {
+        completeCopy(copy, chunk, modifiedMillis);
       }
     }
+  }
+
+  /** A tail without bytes can still have recorded sequences. */
+  private void completeCopy(FileRow copy, ChunkRow tail, long modifiedMillis) {
+    boolean hasBytes = tail.sealedLength() > 0;
+    if (!hasBytes && (tail.isRemoved() || !counters.supports(FeatureLevel.V12))) {
+      return;
+    }
+    ChunkId earlier = copy.edits().pinned();
+    if (earlier != null) {
+      references.release(earlier, copy);
+    }
+    store(
+        hasBytes
+            ? borrow(
+                    copy.with(copy.edits().keepingWriters(null)), tail.id(), 0, tail.sealedLength())
+                .modified(modifiedMillis)
+            : pinInSnapshot(copy, tail.id()));
   }
 
   /** Releases a chunk that was sealed empty and so is in no extent. */

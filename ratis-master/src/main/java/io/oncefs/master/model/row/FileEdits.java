@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     file still refers to it, because the next tail inherits its writer table. A file in a
  *     snapshot pins it if none of its extents has that table.
  * @param borrows whether the file has had extents that were appended to another file
- * @param reinstatedLength see {@link FileLayout#reinstatedLength}
+ * @param reinstatedLength see {@link FileLayout#reinstatedLength}. In a snapshot it is 0 if the
+ *     writer tables of the file's chunks are not its own, as in a clone.
  */
 public record FileEdits(
     long firstOffset,
@@ -63,5 +64,19 @@ public record FileEdits(
 
   public FileEdits reinstatedUpTo(long length) {
     return new FileEdits(firstOffset, truncations, pinned, borrows, access, length);
+  }
+
+  /** For a file in a snapshot, whose chunks have only the writers of other files. */
+  public FileEdits withoutWriters() {
+    return reinstatedUpTo(0);
+  }
+
+  public boolean isWithoutWriters() {
+    return access == Access.SNAPSHOT && reinstatedLength == 0;
+  }
+
+  /** For a file in a snapshot, whose writers are in this chunk, or else in its newest extent. */
+  public FileEdits keepingWriters(@Nullable ChunkId chunk) {
+    return pinning(chunk).reinstatedUpTo(FileLayout.NOT_REINSTATED);
   }
 }

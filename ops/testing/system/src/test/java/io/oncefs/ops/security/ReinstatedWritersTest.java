@@ -119,6 +119,43 @@ class ReinstatedWritersTest {
   }
 
   @Test
+  void aLastChunkWithoutBytesStillGivesTheWriters() throws IOException {
+    append(1, "one ");
+    append(2, "two ");
+    fs.truncate(log, 4);
+    reinstate();
+    assertTrue(append(2, "two ").truncated());
+
+    append(3, "three ");
+    append(4, "");
+    reinstate();
+    assertEquals(4, lastSequence(log));
+
+    try (Appender open = fs.appender(log).writer("shop").open()) {
+      open.append(5, new byte[0]);
+    }
+    reinstate();
+    assertEquals(5, lastSequence(log));
+    assertEquals("one three ", text(fs, log));
+  }
+
+  @Test
+  void aCloneComesBackWithItsOwnWritersOnly() throws IOException {
+    append(1, "one ");
+    append(2, "two ");
+    fs.rename(log, root + "/original");
+    fs.clone(root + "/original", log);
+    reinstate();
+    try (Appender open = fs.appender(log).writer("shop").open()) {
+      assertEquals(0, open.lastSequence());
+      open.append(1, utf8("new "));
+    }
+    reinstate();
+    assertEquals(1, lastSequence(log));
+    assertEquals("one two new ", text(fs, log));
+  }
+
+  @Test
   void aFinishedFileFreesTheChunkOfItsInheritedWriters() throws IOException {
     append(1, "one ");
     reinstate();

@@ -73,9 +73,10 @@ final class OtlpRecords {
    * The members that a resource and a scope add to each of their records.
    *
    * @param fault why those records cannot be stored; null if they can
+   * @param hasOthers whether it has unknown fields, which only those records keep
    */
   @SuppressWarnings("ArrayRecordComponent") // These are never compared.
-  private record Shared(byte[] members, @Nullable OtlpFault fault) {}
+  private record Shared(byte[] members, @Nullable OtlpFault fault, boolean hasOthers) {}
 
   /** Writes the members of a resource or a scope. */
   private interface Members {
@@ -89,7 +90,7 @@ final class OtlpRecords {
           OtlpField.RESOURCE_LOGS,
           lines,
           each -> writeResourceLogs(each, lines),
-          request.read(List.of(OtlpField.RESOURCE_LOGS)));
+          request.read(List.of(OtlpField.RESOURCE_LOGS)).hasOthers());
     } catch (OtlpFault fault) {
       lines.reject(fault);
     }
@@ -99,14 +100,14 @@ final class OtlpRecords {
    * An element whose records cannot even be found counts as one rejected record. So does a message
    * whose unknown fields may hold records, as when a hand-written request lacks a level.
    *
-   * @param fields all known fields of the owner
+   * @param hasOthers whether the owner, its resource or its scope has unknown fields
    */
   private static void forEach(
       OtlpValue owner,
       OtlpField repeated,
       LineOutput lines,
       OtlpValue.Visitor visitor,
-      OtlpValue.Fields fields)
+      boolean hasOthers)
       throws IOException {
     long before = lines.seen();
     owner.forElements(
@@ -118,7 +119,7 @@ final class OtlpRecords {
             lines.reject(fault);
           }
         });
-    if (fields.hasOthers() && (lines.seen() == before || owner.hasMisplacedLevel(repeated))) {
+    if (hasOthers && (lines.seen() == before || owner.hasMisplacedLevel(repeated))) {
       lines.reject(
           new OtlpFault(
               "an OTLP message has unknown fields where "
@@ -130,10 +131,11 @@ final class OtlpRecords {
   private static Shared share(String what, Members members) throws IOException {
     JsonOutput.Buffer buffer = new JsonOutput.Buffer(what, SHARED_BYTES_MAX);
     try {
-      members.write(new OtlpRecords(buffer, true));
-      return new Shared(buffer.toBytes(), null);
+      OtlpRecords writer = new OtlpRecords(buffer, true);
+      members.write(writer);
+      return new Shared(buffer.toBytes(), null, writer.skippedFields);
     } catch (OtlpFault fault) {
-      return new Shared(new byte[0], fault);
+      return new Shared(new byte[0], fault, true);
     }
   }
 
@@ -150,7 +152,11 @@ final class OtlpRecords {
               }
             });
     forEach(
-        logs, OtlpField.SCOPE_LOGS, lines, each -> writeScopeLogs(each, resource, lines), fields);
+        logs,
+        OtlpField.SCOPE_LOGS,
+        lines,
+        each -> writeScopeLogs(each, resource, lines),
+        fields.hasOthers() || resource.hasOthers());
   }
 
   private static void writeScopeLogs(OtlpValue logs, Shared resource, LineOutput lines)
@@ -171,7 +177,7 @@ final class OtlpRecords {
         OtlpField.LOG_RECORDS,
         lines,
         each -> writeLine(each, List.of(resource, scope), lines),
-        fields);
+        fields.hasOthers() || scope.hasOthers());
   }
 
   /** A line cannot be taken back, so a draft finds the faults first. */

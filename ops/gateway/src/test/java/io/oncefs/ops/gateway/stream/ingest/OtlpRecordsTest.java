@@ -450,7 +450,11 @@ class OtlpRecordsTest {
     for (String each :
         List.of(
             "{\"logRecords\":[%s]}",
-            "%s", "{\"scopeLogs\":[%s]}", "{\"scopeLogs\":[{\"records\":[%s]}]}")) {
+            "%s",
+            "{\"scopeLogs\":[%s]}",
+            "{\"scopeLogs\":[{\"records\":[%s]}]}",
+            "{\"scopeLogs\":[{\"scope\":{\"logRecords\":[%s]}}]}",
+            "{\"resource\":{\"scopeLogs\":[{\"logRecords\":[%s]}]}}")) {
       String request = "{\"resourceLogs\":[" + each.formatted(record) + "]}";
       assertEquals(400, Bodies.refusal(request.getBytes(UTF_8), JSON, null), each);
     }

@@ -86,7 +86,7 @@ class GatewayPermissionsTest {
   @Test
   void randomOperationsAgreeWithTheManual() throws IOException {
     ClientDriver client = new ClientDriver(CLUSTER);
-    PermissionCheck.run("model", new S3Driver(CLIENTS::get, client), client);
+    PermissionCheck.run("model", new S3Driver(CLIENTS::get, client, CLUSTER.admin), client);
   }
 
   private static StreamClient streamClient() throws Exception {
@@ -263,8 +263,9 @@ class GatewayPermissionsTest {
     AccessKey key = new AccessKeys(CLUSTER.admin).create("max", List.of());
     StreamClient max = streamClient().as(key.token());
     String type = "Content-Type: application/octet-stream";
+    // Only the file's owner can have an earlier body of the old writer compared.
     assertEquals(
-        204, max.status("POST", "/moved/stream", "0", StreamClient.producer("p", 3, 0, type)));
+        409, max.status("POST", "/moved/stream", "0", StreamClient.producer("p", 3, 0, type)));
     assertEquals(
         204, max.status("POST", "/moved/stream", "1", StreamClient.producer("p", 3, 1, type)));
     assertEquals(

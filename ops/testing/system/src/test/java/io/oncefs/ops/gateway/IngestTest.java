@@ -299,7 +299,7 @@ class IngestTest {
       assertEquals("Bearer", header(refused, "WWW-Authenticate"));
     }
     assertEquals(denials + 7, gateway.authenticator().audit().denials());
-    assertEquals("1\n2\n", CLUSTER.read("/logs/basic"));
+    assertEquals(messages("1", "2"), CLUSTER.read("/logs/basic"));
   }
 
   @Test
@@ -340,10 +340,13 @@ class IngestTest {
     assertEquals(200, ingest(bob, path, "1", JSON));
     assertEquals(200, ingest(bob, path, "2", producer("p", 0, 0, JSON)));
     assertEquals(200, ingest(bob, path, "3", JSON));
-    fs.truncate(path, fs.length(path) - 2);
-    fs.append(path, "ab".getBytes(UTF_8));
+    fs.truncate(path, fs.length(path) - messages("3").length());
+    // The file has the length at which a line ended before.
+    String open = "a".repeat(messages("3").length());
+    fs.append(path, open.getBytes(UTF_8));
     assertEquals(200, ingest(bob, path, "4", JSON));
-    assertEquals("uploaded\n1\n2\nab\n4\n", CLUSTER.read(path));
+    assertEquals(
+        "uploaded\n" + messages("1", "2") + open + "\n" + messages("4"), CLUSTER.read(path));
     assertEquals(403, bob.get(path).statusCode());
   }
 
@@ -373,7 +376,7 @@ class IngestTest {
                   () -> s3.getObjectAsBytes(get -> get.bucket("logs").key("own")))
               .statusCode());
     }
-    assertEquals("1\n2\n", CLUSTER.read("/logs/own"));
+    assertEquals(messages("1", "2"), CLUSTER.read("/logs/own"));
     // Earlier versions would let any key with this attribute read.
     assertFalse(fs.attributes("/.s3/keys/" + key.id()).containsKey("secret"));
   }
@@ -383,13 +386,13 @@ class IngestTest {
     for (String suffix : List.of("/v1/logs/v1/logs", "/v1/logs", "")) {
       assertEquals(200, ingest(a, "/logs/doubled" + suffix, "1", JSON));
     }
-    assertEquals("1\n1\n1\n", CLUSTER.read("/logs/doubled"));
+    assertEquals(messages("1", "1", "1"), CLUSTER.read("/logs/doubled"));
     // Version 0.4.0 made such a directory.
     CLUSTER.give("/logs/earlier", "alice", SecureCluster.mode("755"));
     for (String suffix : List.of("/v1/logs/v1/logs", "/v1/logs", "")) {
       assertEquals(200, ingest(a, "/logs/earlier" + suffix, "1", JSON));
     }
-    assertEquals("1\n1\n1\n", CLUSTER.read("/logs/earlier/v1/logs"));
+    assertEquals(messages("1", "1", "1"), CLUSTER.read("/logs/earlier/v1/logs"));
   }
 
   @ParameterizedTest
@@ -426,5 +429,9 @@ class IngestTest {
     assertFalse(fs.exists("/logs/.segments") || fs.exists("/logs/hidden"));
     CLUSTER.give("/logs/real/.segments", "alice", SecureCluster.mode("755"));
     assertEquals(200, ingest(a, "/logs/real/.segments/x", "x"));
+  }
+
+  private static String messages(String... texts) {
+    return Stream.of(texts).map("{\"message\":\"%s\"}\n"::formatted).collect(Collectors.joining());
   }
 }

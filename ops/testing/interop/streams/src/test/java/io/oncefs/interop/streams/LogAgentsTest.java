@@ -36,6 +36,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -371,7 +373,14 @@ class LogAgentsTest {
       assertEquals(200, post("/logs/forms", file(each.getValue()), type, CHUNKED), type);
       assertEquals(200, post("/logs/forms", gzip(each.getValue(), 1), type, GZIP, CHUNKED), type);
     }
-    assertEquals(lines.repeat(3 * bodies.size()), read("/logs/forms"));
+    String original =
+        Base64.getEncoder()
+            .encodeToString(Arrays.copyOfRange(invalid, invalid.length - 10, invalid.length - 1));
+    String withOriginal =
+        lines.replace("\uFFFD\"", "\uFFFD\",\"oncefs.base64\":\"" + original + "\"");
+    assertEquals(
+        lines.repeat(3) + withOriginal.repeat(3) + lines.repeat(3 * (bodies.size() - 2)),
+        read("/logs/forms"));
   }
 
   /** The gateway exits if it runs out of memory. */

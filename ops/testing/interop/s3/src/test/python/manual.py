@@ -49,10 +49,14 @@ if __name__ == "__main__":
             exec(each, page)
     expect(printed.getvalue(), "".join(blocks("text")))
 
-    # The page warns that the append mode of s3fs loses the records of other writers.
-    page["s3"].put_object(Bucket="shop", Key="lossy", Body=b"one\n")
-    with page["files"].open("shop/lossy", "ab") as file:
-        page["s3"].put_object(Bucket="shop", Key="lossy", Body=b"two\n", WriteOffsetBytes=4)
-        file.write(b"three\n")
-    expect(page["files"].cat("shop/lossy"), b"one\nthree\n")
+    # The append mode of s3fs would drop the record of the other writer.
+    page["s3"].put_object(Bucket="shop", Key="shared", Body=b"one\n")
+    try:
+        with page["files"].open("shop/shared", "ab") as file:
+            page["s3"].put_object(Bucket="shop", Key="shared", Body=b"two\n", WriteOffsetBytes=4)
+            file.write(b"three\n")
+        raise AssertionError("s3fs has replaced the log")
+    except OSError as error:
+        expect(error.__cause__.response["Error"]["Code"], "OperationAborted")
+    expect(page["files"].cat("shop/shared"), b"one\ntwo\n")
     succeed()

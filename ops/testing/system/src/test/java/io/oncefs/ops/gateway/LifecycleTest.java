@@ -164,9 +164,15 @@ class LifecycleTest {
   }
 
   private void put(String key, int size, boolean temporary) throws IOException {
+    // The model's times are in the future, so each object counts as a log that is being written.
+    String ifMatch = CLUSTER.admin.exists(path(key)) ? "*" : null;
     writerOf(key)
         .putObject(
-            it -> it.bucket(bucket).key(key).tagging(temporary ? "keep=no&a=b" : "keep=yes"),
+            it ->
+                it.bucket(bucket)
+                    .key(key)
+                    .ifMatch(ifMatch)
+                    .tagging(temporary ? "keep=no&a=b" : "keep=yes"),
             RequestBody.fromBytes(new byte[size]));
     modified(key, size, temporary);
   }

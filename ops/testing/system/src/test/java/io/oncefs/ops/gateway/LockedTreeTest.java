@@ -242,13 +242,16 @@ class LockedTreeTest {
                   s3.putObject(
                       it -> it.bucket("bucket").key("small").tagging("a=b"),
                       RequestBody.fromString("a")),
-              () -> s3.putObject(it -> it.bucket("bucket").key("log"), RequestBody.empty()),
+              () ->
+                  s3.putObject(
+                      it -> it.bucket("bucket").key("log").ifMatch("*"), RequestBody.empty()),
               () ->
                   s3.copyObject(it ->
                       it.sourceBucket("bucket")
                           .sourceKey("new")
                           .destinationBucket("bucket")
-                          .destinationKey("log")))) {
+                          .destinationKey("log")
+                          .ifMatch("*")))) {
         S3Exception refused = assertThrows(S3Exception.class, each);
         assertEquals(403, refused.statusCode());
         assertNamesLock(refused.getMessage());

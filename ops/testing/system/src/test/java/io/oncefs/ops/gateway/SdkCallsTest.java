@@ -270,7 +270,9 @@ class SdkCallsTest {
     for (int step = 0; step < 60; step++) {
       String text = HexFormat.of().formatHex(bytes(4));
       if (step % 12 == 0) {
-        put("log", text.getBytes(UTF_8));
+        String ifMatch = step == 0 ? null : "*";
+        s3.putObject(
+            it -> it.bucket(bucket).key("log").ifMatch(ifMatch), RequestBody.fromString(text));
         content = text;
         file++;
         shortestCut = Integer.MAX_VALUE;

@@ -282,8 +282,9 @@ public final class BankWorkload extends SwitchableWorkload {
     }
     for (Part each : status.parts()) {
       int account = accounts(site).indexOf(each.target());
-      // The answer for an earlier sequence has only the files, which ReuseWorkload checks.
-      if (account >= 0 && !each.isOutline()) {
+      if (account >= 0 && each.isOutline()) {
+        checks().excuse(Excuse.POSTING_WITHOUT_OFFSET);
+      } else if (account >= 0) {
         acknowledgedLengths[account] =
             Math.max(
                 acknowledgedLengths[account],

@@ -143,6 +143,8 @@ public enum Excuse {
   FEED_RESTORED(Check.FEED_EVENTS, 70, "a restore ended the feed; every cursor must expire"),
   POSTING_ROLLED_BACK(
       Check.POSTING, 40, "a restore took it back; its bytes must be in /lost+found"),
+  POSTING_WITHOUT_OFFSET(
+      Check.POSTING, 40, "the answer to an old repeat has no offset; its commit must be logged"),
   COMMIT_ROLLED_BACK(
       Check.REPORTED_COMMIT,
       10,

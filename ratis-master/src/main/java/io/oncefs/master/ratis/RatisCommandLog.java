@@ -17,6 +17,7 @@ import io.oncefs.master.log.PeerCalls;
 import io.oncefs.master.log.PeerStatus;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.ratis.membership.Member;
+import io.oncefs.master.ratis.membership.VoterChange;
 import io.oncefs.master.ratis.read.CheckedReads;
 import io.oncefs.master.ratis.read.LogReads;
 import io.oncefs.master.ratis.read.RatisLeaderState;
@@ -47,6 +48,7 @@ import io.oncefs.master.ratis.workaround.RatisExitGuard;
 import io.oncefs.master.ratis.workaround.ReceivedVotes;
 import io.oncefs.master.ratis.workaround.RoleReader;
 import io.oncefs.master.ratis.workaround.StuckDiskMonitor;
+import io.oncefs.master.ratis.workaround.StuckTransfers;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.runtime.Clock;
@@ -200,7 +202,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             faults::fatal);
     this.reads =
         new LogReads(new RatisLeaderState(division, tables), client, checkedReads, completer);
-    this.voterChanges = new VoterChanges(division, client, completer);
+    this.voterChanges = new VoterChanges(division, client, completer, this::status);
   }
 
   /**
@@ -349,7 +351,13 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
 
   @Override
   public CompletableFuture<Void> transferLeadership(NodeId target) {
-    return completer.done(client.transfer(target));
+    StuckTransfers recovery =
+        new StuckTransfers(
+            () ->
+                client.change(
+                    VoterChange.of(division.getRaftConf().getCurrentPeers(), Set.of(), List.of())),
+            () -> client.transfer(null));
+    return completer.done(recovery.guard(client.transfer(target)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.oncefs.master.ratis;
 
+import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.log.VotersChanging;
@@ -10,6 +11,9 @@ import io.oncefs.master.ratis.submit.LocalClient;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +27,16 @@ final class VoterChanges {
   private final RaftServer.Division division;
   private final LocalClient client;
   private final CallCompleter completer;
+  private final Supplier<LogStatus> status;
   private @Nullable Request current;
   private CompletableFuture<Void> outcome = CompletableFuture.completedFuture(null);
 
-  VoterChanges(RaftServer.Division division, LocalClient client, CallCompleter completer) {
+  VoterChanges(
+      RaftServer.Division division,
+      LocalClient client,
+      CallCompleter completer,
+      Supplier<LogStatus> status) {
+    this.status = status;
     this.division = division;
     this.client = client;
     this.completer = completer;
@@ -51,11 +61,23 @@ final class VoterChanges {
     }
     VoterChange change = VoterChange.of(division.getRaftConf().getCurrentPeers(), leaving, joining);
     VotersRefused refusal = change.refusal();
+    if (refusal == null) {
+      refusal = change.refusalUnlessRunning(running());
+    }
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
     return change.changesNothing()
         ? CompletableFuture.completedFuture(null)
         : completer.done(client.change(change));
+  }
+
+  private Set<NodeId> running() {
+    Stream<NodeId> peers =
+        status.get().peers().stream()
+            .filter(each -> Boolean.TRUE.equals(each.healthy()))
+            .map(LogStatus.Peer::id);
+    return Stream.concat(Stream.of(new NodeId(division.getId().toString())), peers)
+        .collect(Collectors.toSet());
   }
 }

@@ -63,6 +63,29 @@ public record VoterChange(List<RaftPeer> before, List<RaftPeer> after) {
         .toList();
   }
 
+  /**
+   * Refuses a change after which no majority would be running; null otherwise. A joining master
+   * counts as running, because the change waits until it has caught up.
+   *
+   * @param running the present voters that the leader hears from, including itself
+   */
+  public @Nullable VotersRefused refusalUnlessRunning(Set<NodeId> running) {
+    Set<String> present = ids(before);
+    List<String> down =
+        after.stream()
+            .filter(each ->
+                present.contains(each.getId().toString())
+                    && !running.contains(new NodeId(each.getId().toString())))
+            .map(RaftPeer::getAddress)
+            .toList();
+    return changesNothing() || after.size() - down.size() > after.size() / 2
+        ? null
+        : new VotersRefused(
+            "the change would leave no running majority, because the leader does not hear from "
+                + String.join(", ", down)
+                + "; first start, replace or remove that master");
+  }
+
   /** Returns the reason why the change is not allowed; null if it is. */
   public @Nullable VotersRefused refusal() {
     if (after.isEmpty()) {

@@ -1,6 +1,8 @@
 package io.oncefs.master.ratis.membership;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.master.log.NodeId;
@@ -37,5 +39,21 @@ class VoterChangeTest {
     assertFalse(overlap(Set.of(C), D), "a and d, b and c");
     assertFalse(overlap(Set.of(B, C)), "a, b and c");
     assertFalse(overlap(Set.of(), D, new Voter(new NodeId("e"), "e:1")), "a, d and e, b and c");
+  }
+
+  @Test
+  void aChangeNeedsARunningMajorityAfterwards() {
+    List<RaftPeer> voters =
+        Stream.of("a", "b", "c")
+            .map(id -> RaftPeer.newBuilder().setId(id).setAddress(id + ":1").build())
+            .toList();
+    Set<NodeId> running = Set.of(new NodeId("a"), B);
+
+    assertNotNull(VoterChange.of(voters, Set.of(B), List.of()).refusalUnlessRunning(running));
+    assertNull(VoterChange.of(voters, Set.of(C), List.of()).refusalUnlessRunning(running));
+    assertNull(VoterChange.of(voters, Set.of(), List.of(D)).refusalUnlessRunning(running));
+    assertNull(
+        VoterChange.of(voters, Set.of(C), List.of(new Voter(D.id(), "c:1")))
+            .refusalUnlessRunning(running));
   }
 }

@@ -153,6 +153,7 @@ class RatisBytecodeTest {
         new Pin("RoleReader", "server.impl.LeaderStateImpl", "getCurrentTerm", "579a4828"),
         new Pin("StuckDiskMonitor", "server.impl.LeaderStateImpl", "updateCommit", "579a4828"),
         new Pin("StuckDiskMonitor", "server.raftlog.RaftLogBase", "updateCommitIndex", "c7c66038"),
+        new Pin("StuckTransfers", "server.impl.TransferLeadership", "start", "31591be2"),
         new Pin(
             "VoteRequestGuard",
             "server.impl.RaftServerImpl",

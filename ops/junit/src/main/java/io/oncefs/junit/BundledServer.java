@@ -48,6 +48,7 @@ final class BundledServer {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:+UseCompactObjectHeaders",
+                "-XX:-UseBASE64Intrinsics",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",

@@ -37,6 +37,7 @@ public final class JavaCommand {
   private static final List<String> RUNTIME =
       List.of(
           "-XX:+UseCompactObjectHeaders",
+          "-XX:-UseBASE64Intrinsics",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow");
 

@@ -30,6 +30,13 @@ record JwtIdentity(String claimedUser, String user, List<String> groups, String 
       throw new AuthenticationFailed(
           "the JWT has no valid user name in its claim " + settings.userClaim());
     }
+    if (User.namesAdministrator(user) || user.equals(User.GATEWAY)) {
+      throw new AuthenticationFailed(
+          "the JWT names the user "
+              + user
+              + ", which is reserved for the cluster's own certificates; take the name from another"
+              + " claim");
+    }
     Object claim = claims.get(settings.groupsClaim());
     List<String> usable = new ArrayList<>();
     List<String> unusable = new ArrayList<>();

@@ -144,4 +144,12 @@ class JwtIdentityTest {
     assertTrue(identity(claims, ".*").warning().startsWith("left out all groups"));
     assertEquals("", identity(Map.of("sub", "u"), ".*").warning());
   }
+
+  @Test
+  void theNamesOfTheClustersOwnCertificatesAreRefused() throws AuthenticationFailed {
+    for (String name : List.of("admin", "admin@host1", "oncefs-gateway")) {
+      assertThrows(AuthenticationFailed.class, () -> identity(Map.of("sub", name), ".*"), name);
+    }
+    assertEquals("administrator", identity(Map.of("sub", "administrator"), ".*").user());
+  }
 }

@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
 public record User(String name, List<String> groups, boolean superuser, boolean byToken) {
   public static final int GROUPS_MAX = 64;
 
+  /** The name in the certificates of all S3 gateways. This user owns the access keys. */
+  public static final String GATEWAY = "oncefs-gateway";
+
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.@+-]{0,127}");
 
   public User {
@@ -47,5 +50,10 @@ public record User(String name, List<String> groups, boolean superuser, boolean 
     Checks.argument(groups.size() <= GROUPS_MAX, "a user has at most %s groups", GROUPS_MAX);
     groups.forEach(each -> checkName("group", each));
     return groups;
+  }
+
+  /** Returns whether a name is one that only the certificates of administrators have. */
+  public static boolean namesAdministrator(String name) {
+    return name.equals("admin") || name.startsWith("admin@");
   }
 }

@@ -41,9 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class PkiDirectory {
   public static final Duration LIFETIME = Duration.ofDays(365);
 
-  /** The name in the certificates of all S3 gateways. This user owns the access keys. */
-  public static final String GATEWAY_USER = "oncefs-gateway";
-
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rw-------");
   private static final Set<PosixFilePermission> PUBLIC =
@@ -89,7 +86,7 @@ public final class PkiDirectory {
     Path host = directory.resolve("hosts").resolve(name);
     issue(host.resolve("master"), Role.MASTER, name, List.of(), names, lifetime);
     issue(host.resolve("chunkserver"), Role.CHUNKSERVER, name, List.of(), names, lifetime);
-    issue(host.resolve("gateway"), Role.GATEWAY, GATEWAY_USER, List.of(), names, lifetime);
+    issue(host.resolve("gateway"), Role.GATEWAY, User.GATEWAY, List.of(), names, lifetime);
     issue(host.resolve("admin"), Role.ADMIN, "admin@" + name, List.of(), List.of(), lifetime);
     return host;
   }

@@ -10,7 +10,6 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.TokenInfo;
 import io.oncefs.client.TokenRequest;
-import io.oncefs.ops.pki.PkiDirectory;
 import io.oncefs.protocol.mirror.BucketRuleFiles;
 import io.oncefs.protocol.security.MappedNames;
 import io.oncefs.protocol.security.User;
@@ -118,7 +117,7 @@ public final class AccessKeys {
       claim(HOME, "admin", PUBLIC);
       claim(UPLOADS, "admin", PUBLIC);
       claim(UPLOADS + "/" + user, user, PRIVATE);
-      claim(KEYS, PkiDirectory.GATEWAY_USER, PRIVATE);
+      claim(KEYS, User.GATEWAY, PRIVATE);
       token = fs.issueToken(new TokenRequest(user, groups, false, LIFETIME, LIFETIME));
       issuer = caller.user();
     }

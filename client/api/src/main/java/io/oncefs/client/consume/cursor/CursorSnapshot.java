@@ -7,6 +7,7 @@ import io.oncefs.client.consume.Measurement;
 import io.oncefs.client.core.Failure;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +58,7 @@ record CursorSnapshot(
         || ((permission.mode() & WRITABLE_BY_OTHERS) == 0
             && (isOwnedBy(user)
                 || permission.owner().isEmpty()
-                || OwnerAccess.isAdministrator(permission.owner())));
+                || User.namesAdministrator(permission.owner())));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.oncefs.client.consume.input.InputPath;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.Steps;
 import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ final class OwnerAccess {
     Permission permission = cursor.permission();
     if (permission == null
         || cursor.isOwnedBy(context.user())
-        || isAdministrator(permission.owner())) {
+        || User.namesAdministrator(permission.owner())) {
       return completedFuture(true);
     }
     return Steps.forEach(
@@ -34,10 +35,6 @@ final class OwnerAccess {
             Steps.unless(
                 InputPath.ABSENT,
                 check(context, permission.owner(), each.getKey(), each.getValue())));
-  }
-
-  static boolean isAdministrator(String user) {
-    return user.equals("admin") || user.startsWith("admin@");
   }
 
   /** Returns the access that each directory above these files must give. */

@@ -60,7 +60,11 @@ public interface BucketClient {
   /** Deletes an object, if it exists. */
   void delete(Tier tier, String key) throws IOException;
 
-  /** Returns a warning for each setting of the bucket that may harm a tier. */
+  /**
+   * Returns a warning for each setting of the bucket that may harm a tier.
+   *
+   * @throws Expiring if a lifecycle rule deletes or archives the tier's objects
+   */
   List<String> inspect(Tier tier) throws IOException;
 
   /** Returns the names of the tiers for which there are credentials. It contacts no bucket. */
@@ -77,6 +81,15 @@ public interface BucketClient {
     private static final long serialVersionUID = 1L;
 
     public ObjectRefused(String message) {
+      super(message);
+    }
+  }
+
+  /** Thrown by an inspection if the bucket will take the tier's objects away. */
+  final class Expiring extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public Expiring(String message) {
       super(message);
     }
   }

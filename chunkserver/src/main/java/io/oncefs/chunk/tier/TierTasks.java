@@ -19,6 +19,7 @@ import io.oncefs.protocol.ChunkRequest.UploadImage;
 import io.oncefs.protocol.ChunkRequest.VerifyImage;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.rpc.ChunkCalls;
+import io.oncefs.protocol.tier.Tier;
 import io.oncefs.protocol.tier.TierUpload;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
@@ -261,11 +262,19 @@ public final class TierTasks {
       case ListImages list -> result = bucketTasks.list(list);
       case DeleteImages delete -> result = bucketTasks.delete(delete);
       case ChunkRequest.RecordLocation moved -> uploads.record(moved.location());
-      case ChunkRequest.InspectBucket _ ->
-          result = new ChunkReply.Texts(buckets.inspect(task.tier()), List.of());
+      case ChunkRequest.InspectBucket _ -> result = inspect(task.tier());
       default -> bucketTasks.probe(task.tier());
     }
     finish(task, result);
+  }
+
+  private ChunkReply inspect(Tier tier) throws IOException {
+    try {
+      return new ChunkReply.Texts(buckets.inspect(tier), List.of());
+    } catch (BucketClient.Expiring expiring) {
+      return new Refused(
+          Code.UNAVAILABLE, TierTask.BUCKET_EXPIRES, String.valueOf(expiring.getMessage()));
+    }
   }
 
   private ChunkReply verify(ImageLocation image) throws IOException {

@@ -551,6 +551,12 @@ public sealed interface ChunkRequest {
      */
     long ALREADY_BEGUN = 7;
 
+    /**
+     * The detail of an {@code UNAVAILABLE} refusal if a lifecycle rule takes the tier's objects
+     * away.
+     */
+    long BUCKET_EXPIRES = 8;
+
     Tier tier();
 
     /** Returns the first chunk id for a task that concerns no chunk. */
@@ -571,7 +577,7 @@ public sealed interface ChunkRequest {
 
   /**
    * Asks a server which settings of a bucket may harm a tier. The reply is {@link ChunkReply.Texts}
-   * with a warning for each.
+   * with a warning for each, or a refusal with {@link TierTask#BUCKET_EXPIRES}.
    */
   @SentBy(MASTER)
   record InspectBucket(Tier tier) implements TierTask {}

@@ -384,7 +384,11 @@ public final class Leader implements SealContext {
   public RepairSummary repairs() {
     return repairs
         .summary()
-        .withFindings(suspects.unrepairable(), openChunks().unavailable(), silentStores().size());
+        .withFindings(
+            suspects.unrepairable(),
+            openChunks().unavailable(),
+            openChunks().crowded(),
+            silentStores().size());
   }
 
   /** See {@link ReplicationMonitor#silentStores}. */

@@ -159,6 +159,11 @@ public final class Placement {
     return (int) servers.map(target -> target.server().chunkserver()).distinct().count();
   }
 
+  /** Counts the racks of these stores. A new chunk gets as many of them as it has replicas. */
+  public static int racks(Stream<ServerRow> servers) {
+    return (int) servers.map(ServerRow::rackOrHost).distinct().count();
+  }
+
   /**
    * Ranks by affinity, but ignores it for chunkservers that are far more loaded than the others.
    */
@@ -201,9 +206,9 @@ public final class Placement {
           Collections.min(
               remaining,
               Comparator.comparing(
-                  (Target target) -> onRack.getOrDefault(target.server().rack(), 0)));
+                  (Target target) -> onRack.getOrDefault(target.server().rackOrHost(), 0)));
       remaining.remove(next);
-      onRack.merge(next.server().rack(), 1, Integer::sum);
+      onRack.merge(next.server().rackOrHost(), 1, Integer::sum);
       chosen.add(next);
     }
     return chosen;

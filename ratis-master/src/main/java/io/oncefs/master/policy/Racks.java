@@ -2,6 +2,7 @@ package io.oncefs.master.policy;
 
 import io.oncefs.common.StoreId;
 import io.oncefs.master.policy.RepairPolicy.Servers;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,15 +14,18 @@ import java.util.Set;
 final class Racks {
   private final Servers servers;
 
-  /** The number of chunkservers in each configured rack. */
+  /** The number of chunkservers in each rack. */
   private final int[] hosts;
+
+  /** Whether a rack can hold several pieces of a chunk, while another one exists. */
+  private final boolean matter;
 
   /** The best tolerance, by the number of pieces and the number that a read needs. */
   private final Map<List<Integer>, Integer> best = new HashMap<>();
 
   /** How well the pieces of a chunk are spread over racks. */
   enum Spread {
-    /** No other placement survives more racks, or the racks are not configured. */
+    /** No other placement survives more racks. */
     GOOD,
     /** Another placement would survive the loss of more racks. */
     CROWDED,
@@ -42,11 +46,12 @@ final class Racks {
     chunkservers.remove(RepairPolicy.UNKNOWN_RACK);
     this.servers = servers;
     this.hosts = chunkservers.values().stream().mapToInt(Set::size).toArray();
+    this.matter = hosts.length > 1 && Arrays.stream(hosts).anyMatch(each -> each > 1);
   }
 
   /** Judges the pieces on healthy chunkservers. */
   Spread spreadOf(Redundancy pieces) {
-    List<StoreId> holders = hosts.length < 2 ? List.of() : pieces.healthyHolders(servers);
+    List<StoreId> holders = matter ? pieces.healthyHolders(servers) : List.of();
     if (holders.size() < pieces.needed()
         || holders.stream().map(servers::rack).anyMatch(RepairPolicy.UNKNOWN_RACK::equals)) {
       return Spread.GOOD;

@@ -152,7 +152,7 @@ public final class RepairRound {
     @Override
     public String rack(StoreId store) {
       ServerRow server = registered.get(store);
-      return server == null ? "" : server.rack();
+      return server == null ? "" : server.rackOrHost();
     }
 
     @Override

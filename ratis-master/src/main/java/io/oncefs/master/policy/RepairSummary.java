@@ -159,14 +159,16 @@ public record RepairSummary(
    * Returns this summary with what the leader knows apart from the scan.
    *
    * @param unavailableTails the open chunks whose replicas are all on offline chunkservers
+   * @param crowdedTails the open chunks that could be in more racks
    */
-  public RepairSummary withFindings(long nowDamaged, long unavailableTails, long nowSilent) {
+  public RepairSummary withFindings(
+      long nowDamaged, long unavailableTails, long crowdedTails, long nowSilent) {
     return new RepairSummary(
         chunks,
         underGoal,
         lastCopy,
         unavailable + unavailableTails,
-        sharingRack,
+        sharingRack + crowdedTails,
         needingRacks,
         waiting,
         nowDamaged,

@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the open chunks that must be sealed. These are chunks of deleted files, chunks with a
  * replica whose chunkserver has restarted or lost its lease, and under-replicated chunks for which
  * enough chunkservers exist. After those come chunks on a chunkserver that takes no new replicas,
- * because only a sealed chunk can be copied away.
+ * and chunks that could be spread over more racks, because only a sealed chunk can be copied away.
  *
  * <p>A chunk is skipped while the leases of all its replicas have expired, because its end cannot
  * be determined. It is found when one of them returns.
@@ -30,6 +31,7 @@ public final class TailPolicy {
   private final Predicate<StoreId> expired;
   private final Function<StoreId, AdminState> adminStates;
   private final ToIntFunction<ChunkRow> eligibleServers;
+  private final ToIntFunction<ChunkRow> eligibleRacks;
   private final Predicate<ChunkId> mayHoldLostRounds;
 
   /**
@@ -37,6 +39,7 @@ public final class TailPolicy {
    *
    * @param files returns a chunk's file, or null if it was deleted
    * @param eligibleServers returns how many chunkservers could take a replica of such a chunk now
+   * @param eligibleRacks returns in how many racks those chunkservers are
    * @param mayHoldLostRounds whether a chunk predates a metadata restore, and may hold transactions
    *     that its seal must roll back
    */
@@ -46,7 +49,9 @@ public final class TailPolicy {
       Predicate<StoreId> expired,
       Function<StoreId, AdminState> adminStates,
       ToIntFunction<ChunkRow> eligibleServers,
+      ToIntFunction<ChunkRow> eligibleRacks,
       Predicate<ChunkId> mayHoldLostRounds) {
+    this.eligibleRacks = eligibleRacks;
     this.servers = servers;
     this.files = files;
     this.expired = expired;
@@ -69,7 +74,7 @@ public final class TailPolicy {
       SealReason reason = overdue.size() < max ? reason(row) : null;
       if (reason != null) {
         overdue.add(new OverdueChunk(row.id(), reason));
-      } else if (overdue.size() + leaving.size() < max && mustMove(row)) {
+      } else if (overdue.size() + leaving.size() < max && (mustMove(row) || isCrowded(row))) {
         leaving.add(new OverdueChunk(row.id(), SealReason.REQUESTED));
       }
     }
@@ -102,7 +107,20 @@ public final class TailPolicy {
     return reason != null && reason != SealReason.REQUESTED;
   }
 
-  /** Whether it must be sealed for a reason other than a chunkserver's admin state. */
+  /** Whether a new chunk with as many replicas would be in more racks. */
+  public boolean isCrowded(ChunkRow row) {
+    int possible = Math.min(row.replicas().size(), eligibleRacks.applyAsInt(row));
+    if (possible < 2) {
+      return false;
+    }
+    List<ServerRow> holders =
+        row.replicas().stream()
+            .flatMap(each -> Stream.ofNullable(servers.apply(each.store())))
+            .toList();
+    return holders.size() == row.replicas().size() && Placement.racks(holders.stream()) < possible;
+  }
+
+  /** Whether it must be sealed for a reason other than where its replicas are. */
   public boolean isUrgent(ChunkRow row) {
     return reason(row) != null;
   }

@@ -355,4 +355,15 @@ class PlacementTest {
   private static StoreId store(int number) {
     return new StoreId(new Id128(0, number));
   }
+
+  @Test
+  void withoutRacksDifferentHostsComeBeforeLessLoad() {
+    for (int i = 1; i <= 4; i++) {
+      ServerRow row =
+          new ServerRow(
+              store(i), new Generation(1), (i < 4 ? "one:" : "two:") + 3 * i, "", "", 0, null);
+      servers.add(new Target(row, true, true, 100 * GIB, i < 4 ? 0 : 90, 0));
+    }
+    assertTrue(choose(3, 2, (PreviousChunk) null, 1).contains(4));
+  }
 }

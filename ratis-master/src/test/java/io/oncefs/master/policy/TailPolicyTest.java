@@ -119,6 +119,18 @@ class TailPolicyTest {
     return policy().overdue(List.of(chunk), 100);
   }
 
+  private int racks = 1;
+
+  @Test
+  void aChunkInOneRackIsSealedOnceAnotherRackHasRoom() {
+    assertEquals(List.of(), policy().overdue(List.of(chunk(1, 2, 3)), 10));
+    racks = 2;
+    assertEquals(
+        List.of(new OverdueChunk(new ChunkId(7), SealReason.REQUESTED)),
+        policy().overdue(List.of(chunk(1, 2, 3)), 10));
+    assertEquals(List.of(), policy().overdue(List.of(chunk(1, 2, 3)), 0));
+  }
+
   private TailPolicy policy() {
     FileRow file =
         FileRow.empty(new FileId(5), FileRow.ROOT, "f", false, new FileOptions(3, 2, 1 << 20), 0);
@@ -129,6 +141,7 @@ class TailPolicyTest {
         expired::contains,
         store -> adminStates.getOrDefault(store, AdminState.IN_SERVICE),
         chunk -> trusted,
+        chunk -> racks,
         chunk -> false);
   }
 

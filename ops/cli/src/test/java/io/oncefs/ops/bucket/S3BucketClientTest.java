@@ -178,18 +178,24 @@ class S3BucketClientTest {
     return client.inspect(tier);
   }
 
+  private void assertExpiring(String expected, String rule) {
+    String message =
+        assertThrows(BucketClient.Expiring.class, () -> warningsWithRule(rule)).getMessage();
+    assertTrue(message.contains(expected), message);
+  }
+
   private static void assertWarns(String expected, List<String> warnings) {
     assertTrue(warnings.size() == 1 && warnings.get(0).contains(expected), warnings.toString());
   }
 
   @Test
-  void warnsOfLifecycleRulesThatReachItsObjects() throws IOException {
+  void refusesLifecycleRulesThatReachItsObjects() throws IOException {
     String enabled = "<Status>Enabled</Status>";
     String expires = "<Expiration><Days>30</Days></Expiration>";
     String moves = "<Transition><Days>30</Days><StorageClass>%s</StorageClass></Transition>";
-    assertWarns("loses data", warningsWithRule(enabled + expires + "<Filter/>"));
-    assertWarns("loses data", warningsWithRule(enabled + expires + "<Prefix>p</Prefix>"));
-    assertWarns("archives", warningsWithRule(enabled + moves.formatted("DEEP_ARCHIVE")));
+    assertExpiring("loses data", enabled + expires + "<Filter/>");
+    assertExpiring("loses data", enabled + expires + "<Prefix>p</Prefix>");
+    assertExpiring("archives", enabled + moves.formatted("DEEP_ARCHIVE"));
     for (String harmless :
         List.of(
             "<Status>Disabled</Status>" + expires,

@@ -1,13 +1,16 @@
 package io.oncefs.ops.bucket;
 
+import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.common.Printable;
 import io.oncefs.protocol.tier.Tier;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -35,6 +38,7 @@ final class BucketSettings {
   private final Use use;
   private final AwsRequestOverrideConfiguration options;
   private final List<String> unreadable = new ArrayList<>();
+  private @Nullable RuntimeException outage;
 
   /** What the bucket holds below the prefix. */
   enum Use {
@@ -70,7 +74,14 @@ final class BucketSettings {
     this.options = options;
   }
 
-  List<String> warnings() {
+  /**
+   * Returns what may be wrong with the bucket.
+   *
+   * @throws BucketClient.Expiring if a rule takes away the objects of a tier, which has no other
+   *     copy
+   * @throws IOException if the bucket of a tier fails to show its rules, although it may have some
+   */
+  List<String> warnings() throws IOException {
     List<LifecycleRule> rules = read("lifecycle rules", this::rules, List.of());
     List<String> warnings = new ArrayList<>();
     for (LifecycleRule each : rules) {
@@ -87,6 +98,11 @@ final class BucketSettings {
           .anyMatch(to -> to != null && ARCHIVES.contains(to))) {
         warnings.add(rule + use.transition);
       }
+    }
+    if (use == Use.TIER && !warnings.isEmpty()) {
+      throw new BucketClient.Expiring(warnings.get(0));
+    } else if (use == Use.TIER && outage != null) {
+      throw new IOException("cannot read the bucket's lifecycle rules", outage);
     }
     if (read("versioning", this::isVersioned, false)
         && rules.stream().allMatch(each -> each.noncurrentVersionExpiration() == null)) {
@@ -121,6 +137,9 @@ final class BucketSettings {
       int status = failed instanceof AwsServiceException refused ? refused.statusCode() : 0;
       if (status != 404 && status != 405 && status != 501) {
         unreadable.add(name);
+      }
+      if (status == 0 || (status >= 500 && status != 501)) {
+        outage = failed;
       }
       return absent;
     }

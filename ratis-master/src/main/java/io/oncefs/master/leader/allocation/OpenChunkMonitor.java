@@ -66,12 +66,16 @@ public final class OpenChunkMonitor {
    * @param underReplicated open chunks with fewer replicas than they could have
    * @param unavailable open chunks of existing files whose replicas are all on chunkservers with
    *     expired leases
+   * @param crowded open chunks that could be in more racks
    */
-  public record Tally(long underReplicated, long unavailable) {
-    public static final Tally NONE = new Tally(0, 0);
+  public record Tally(long underReplicated, long unavailable, long crowded) {
+    public static final Tally NONE = new Tally(0, 0, 0);
 
     Tally plus(Tally more) {
-      return new Tally(underReplicated + more.underReplicated, unavailable + more.unavailable);
+      return new Tally(
+          underReplicated + more.underReplicated,
+          unavailable + more.unavailable,
+          crowded + more.crowded);
     }
   }
 
@@ -166,7 +170,10 @@ public final class OpenChunkMonitor {
         scanned.stream()
             .filter(row -> sealing.test(row.id()) && policy.isUnderReplicated(row))
             .count();
-    return new Tally(toSeal + beingSealed, scanned.stream().filter(policy::isUnavailable).count());
+    return new Tally(
+        toSeal + beingSealed,
+        scanned.stream().filter(policy::isUnavailable).count(),
+        scanned.stream().filter(policy::isCrowded).count());
   }
 
   private TailPolicy policy(RowSource rows) {
@@ -175,6 +182,7 @@ public final class OpenChunkMonitor {
     long now = clock.nanos();
     List<Target> trusted = serverLoad.live(rows).stream().filter(Target::trusted).toList();
     Map<Long, Integer> serversByCapacity = new HashMap<>();
+    Map<Long, Integer> racksByCapacity = new HashMap<>();
     return new TailPolicy(
         registry::row,
         chunk -> tree.isLive(chunk.file()) ? tree.row(chunk.file()) : null,
@@ -183,10 +191,18 @@ public final class OpenChunkMonitor {
         chunk ->
             serversByCapacity.computeIfAbsent(
                 chunk.capacity(), bytes -> countServersWithSpace(trusted, bytes)),
+        chunk ->
+            racksByCapacity.computeIfAbsent(
+                chunk.capacity(), bytes -> countRacksWithSpace(trusted, bytes)),
         new ChunkIndex(rows)::mayHoldLostRounds);
   }
 
   private static int countServersWithSpace(List<Target> servers, long capacityBytes) {
     return Placement.chunkservers(servers.stream().filter(target -> target.hasRoom(capacityBytes)));
+  }
+
+  private static int countRacksWithSpace(List<Target> servers, long capacityBytes) {
+    return Placement.racks(
+        servers.stream().filter(target -> target.hasRoom(capacityBytes)).map(Target::server));
   }
 }

@@ -323,7 +323,7 @@ public final class ReplicationMonitor {
             each.store(),
             new Target(
                 each.store(),
-                each.rack(),
+                each.rackOrHost(),
                 heartbeat.freeBytes(),
                 heartbeat.capacityBytes(),
                 arriving.getOrDefault(each.store(), 0)));

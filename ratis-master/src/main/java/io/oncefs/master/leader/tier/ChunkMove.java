@@ -33,6 +33,7 @@ import io.oncefs.protocol.tier.Tier;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,6 +70,7 @@ final class ChunkMove {
    * @param met whether it has an image that need not be written again
    * @param undescribed whether it has an image whose encoding can and must be found out
    * @param reliable whether the image is intact, and was verified since the last metadata restore
+   * @param withheld the tier that its policy names, if that would endanger it; otherwise null
    */
   record State(
       ChunkRow row,
@@ -80,9 +82,16 @@ final class ChunkMove {
       boolean undescribed,
       boolean damaged,
       boolean reliable,
-      @Nullable ImageRow upload) {
-    /** Returns null if the chunk no longer exists. */
-    static @Nullable State of(RowSource rows, StorageGoal goals, ChunkId chunk) {
+      @Nullable ImageRow upload,
+      @Nullable Tier withheld) {
+    /**
+     * Returns null if the chunk no longer exists.
+     *
+     * @param dangerous tests for a tier that must get no chunks. Those in such a bucket come back.
+     *     A stripe that exists stays, because its replicas may not fit.
+     */
+    static @Nullable State of(
+        RowSource rows, StorageGoal goals, Predicate<Tier> dangerous, ChunkId chunk) {
       ChunkIndex chunks = new ChunkIndex(rows);
       ChunkRow row = chunks.row(chunk);
       FileRow owner = row == null ? null : chunks.owner(row);
@@ -96,6 +105,14 @@ final class ChunkMove {
       TierRow goal = tiers.tier(wanted.tier());
       ImageLocation image = chunks.locateImage(row);
       ImageRow stored = tiers.image(chunk);
+      Tier withheld = null;
+      if (goal != null
+          && !(goal.tier().isCode() && stored != null && goals.isMet(wanted, stored))
+          && dangerous.test(goal.tier())) {
+        withheld = goal.tier();
+        wanted = StorageGoal.Goal.REPLICATED;
+        goal = null;
+      }
       boolean damaged = image != null && !tiers.hasIntactImage(chunk);
       return new State(
           row,
@@ -107,7 +124,8 @@ final class ChunkMove {
           stored != null && !stored.encoding().known(),
           damaged,
           stored != null && !damaged && !tiers.isRestored(stored),
-          tiers.upload(chunk));
+          tiers.upload(chunk),
+          withheld);
     }
 
     /**
@@ -216,7 +234,9 @@ final class ChunkMove {
     ErasureCode code = tier.code();
     List<ServerRow> targets =
         code == null ? List.of() : StripeEncoding.place(context, code, sealedAt.length());
-    if ((code == null ? !context.mayChangeBuckets() : targets.size() < code.fragments())
+    if ((code == null
+            ? !context.mayChangeBuckets()
+            : !StripeEncoding.isSafe(context, code, targets))
         || !context.health(tier.name()).tryStart(UploadImage.class, context.nanos())) {
       done.run();
       return;

@@ -82,7 +82,11 @@ final class ChunkMover {
   private void start(ChunkId chunk, boolean check) {
     ChunkMove.State state =
         context.read(rows ->
-            ChunkMove.State.of(rows, new StorageGoal(rows, context.clusterTimeMillis()), chunk));
+            ChunkMove.State.of(
+                rows,
+                new StorageGoal(rows, context.clusterTimeMillis()),
+                tier -> !context.dangerOf(tier).isEmpty(),
+                chunk));
     if (state != null && !state.row().isOpen()) {
       running.add(chunk);
       new ChunkMove(

@@ -16,12 +16,15 @@ import io.oncefs.protocol.tier.ImageEncoding;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Codes one chunk: it chooses a chunkserver for each fragment, has a replica write the stripe, and
@@ -63,12 +66,51 @@ final class StripeEncoding {
     while (chosen.size() < code.fragments() && !candidates.isEmpty()) {
       ServerRow next =
           Collections.min(
-              candidates, Comparator.comparing(each -> inRack.getOrDefault(each.rack(), 0)));
+              candidates, Comparator.comparing(each -> inRack.getOrDefault(each.rackOrHost(), 0)));
       chosen.add(next);
-      inRack.merge(next.rack(), 1, Integer::sum);
+      inRack.merge(next.rackOrHost(), 1, Integer::sum);
       candidates.removeIf(each -> each.chunkserver().equals(next.chunkserver()));
     }
     return chosen;
+  }
+
+  /** Returns whether these targets are enough, and as safe from the loss of a rack as replicas. */
+  static boolean isSafe(TierContext context, ErasureCode code, List<ServerRow> targets) {
+    return targets.size() == code.fragments()
+        && (survivesRack(code, targets) || inSeveralRacks(context).isEmpty());
+  }
+
+  /** Returns whether a stripe on these chunkservers could be read after the loss of any rack. */
+  private static boolean survivesRack(ErasureCode code, List<ServerRow> servers) {
+    return chunkserversByRack(servers).stream()
+            .mapToInt(each -> Math.min(each.size(), code.parity()))
+            .sum()
+        >= code.fragments();
+  }
+
+  /**
+   * Returns the chunkservers that are not leaving, if they are in several racks. Otherwise it
+   * returns none.
+   */
+  private static List<ServerRow> inSeveralRacks(TierContext context) {
+    List<ServerRow> staying = context.stayingServers();
+    return chunkserversByRack(staying).size() > 1 ? staying : List.of();
+  }
+
+  /** Returns whether the cluster's replicas survive the loss of a rack, but no stripe could. */
+  static boolean lacksRacks(TierContext context, ErasureCode code) {
+    List<ServerRow> servers = inSeveralRacks(context);
+    return servers.stream().map(ServerRow::chunkserver).distinct().count() >= code.fragments()
+        && !survivesRack(code, servers);
+  }
+
+  private static Collection<Set<String>> chunkserversByRack(List<ServerRow> servers) {
+    return servers.stream()
+        .collect(
+            Collectors.groupingBy(
+                ServerRow::rackOrHost,
+                Collectors.mapping(ServerRow::chunkserver, Collectors.toSet())))
+        .values();
   }
 
   /** Writes the stripe with this id to these stores. */

@@ -8,6 +8,7 @@ import io.oncefs.master.context.DeletionHold;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.servers.ServerList;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
@@ -21,7 +22,10 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.TierTask;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.cluster.AdminState;
 import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.tier.ErasureCode;
+import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -90,6 +94,31 @@ final class TierContext {
       }
     }
     return live;
+  }
+
+  /** Returns the registered chunkservers that are not leaving, whether or not they are live. */
+  List<ServerRow> stayingServers() {
+    ServerList all = read(environment.views()::serverList);
+    return all.servers().stream()
+        .filter(each -> {
+          AdminState state = all.adminState(each.store()).at(clusterTimeMillis());
+          return state.acceptsNewReplicas() || state == AdminState.MAINTENANCE;
+        })
+        .toList();
+  }
+
+  /** Says why a tier would endanger the chunks in it, or returns an empty string. */
+  String dangerOf(Tier tier) {
+    ErasureCode code = tier.code();
+    if (code == null) {
+      return health(tier.name()).expiry();
+    }
+    return StripeEncoding.lacksRacks(this, code)
+        ? "the loss of one rack would destroy its chunks, so they stay replicated; it needs"
+            + " chunkservers in more racks, with at most "
+            + code.parity()
+            + " fragments in each"
+        : "";
   }
 
   /** Whether a chunkserver may get a new replica of this size. */

@@ -28,6 +28,7 @@ final class TierHealth {
   private final Map<Class<? extends TierTask>, Failing> failing = new LinkedHashMap<>();
 
   private String damage = "";
+  private String expiry = "";
   private List<String> warnings = List.of();
 
   private record Failing(String error, long pauseNanos, long retryNanos) {}
@@ -116,9 +117,31 @@ final class TierHealth {
     return damage;
   }
 
-  /** Remembers the harmful settings of the bucket. */
-  void recordWarnings(List<String> found) {
-    warnings = found;
+  /** Remembers the settings of the bucket. An inspection that has failed changes nothing. */
+  void recordInspection(ChunkReply reply) {
+    if (reply instanceof ChunkReply.Texts found) {
+      warnings = found.texts();
+      expiry = "";
+    } else if (isExpiring(reply) && reply instanceof Refused refused) {
+      if (expiry.isEmpty()) {
+        LOG.error("moving the chunks of tier {} back: {}", tier, refused.message());
+      }
+      expiry =
+          refused.message()
+              + "; its chunks move back to the chunkservers until that rule is removed";
+    }
+  }
+
+  /** Whether an inspection has found a rule that takes the tier's objects away. */
+  static boolean isExpiring(ChunkReply reply) {
+    return reply instanceof Refused refused
+        && refused.code() == Code.UNAVAILABLE
+        && refused.detail() == TierTask.BUCKET_EXPIRES;
+  }
+
+  /** Says which rule of the bucket takes the tier's objects away, or returns an empty string. */
+  String expiry() {
+    return expiry;
   }
 
   List<String> warnings() {

@@ -108,23 +108,23 @@ final class TierProbe {
         });
   }
 
-  /** No setting fails the probe, because the administrator may have chosen it. */
+  /** Refuses a bucket that would take the objects away. Its other settings only cost space. */
   private void inspect(ServerRow server) {
     context.call(
         server,
         new ChunkRequest.InspectBucket(tier),
         reply -> {
-          context
-              .health(tier.name())
-              .recordWarnings(
-                  reply instanceof ChunkReply.Texts warnings
-                      ? warnings.texts()
-                      : List.of(
-                          "chunkserver "
-                              + server.address()
-                              + " could not check the bucket's versioning, object lock and"
-                              + " lifecycle rules"));
-          answer.accept(null);
+          if (!(reply instanceof ChunkReply.Refused refused)) {
+            context.health(tier.name()).recordInspection(reply);
+            answer.accept(null);
+          } else if (TierHealth.isExpiring(refused)) {
+            answer.accept(
+                new Failed(
+                    Failed.Code.INVALID,
+                    refused.message() + "; remove that rule, or limit it to another prefix"));
+          } else {
+            answer.accept(failure(server, refused));
+          }
         });
   }
 }

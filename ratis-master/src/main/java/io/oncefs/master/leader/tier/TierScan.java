@@ -7,6 +7,7 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.row.ChunkRow;
+import io.oncefs.master.model.row.TierRow;
 import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.protocol.ImageLocation;
@@ -55,6 +56,7 @@ final class TierScan {
     private final Set<String> destinations = new HashSet<>();
     private final Map<String, Set<String>> keys = new HashMap<>();
     private final Set<String> lackingKey = new HashSet<>();
+    private final Set<String> withheld = new HashSet<>();
     private long replicatedBytes;
     private boolean undescribed;
 
@@ -95,6 +97,11 @@ final class TierScan {
    */
   boolean lacksKey(String tier) {
     return totals != null && totals.lackingKey.contains(tier);
+  }
+
+  /** Whether the last round kept a chunk out of the tier, which would endanger it. */
+  boolean hasWithheld(String tier) {
+    return totals != null && totals.withheld.contains(tier);
   }
 
   /** Returns the names of the keys that the last round found in a tier. */
@@ -141,6 +148,11 @@ final class TierScan {
     TierIndex tiers = new TierIndex(rows);
     long minBytes =
         tiers.tiers().stream().mapToLong(each -> each.tier().minChunkBytes()).min().orElse(1);
+    List<Tier> dangerous =
+        tiers.tiers().stream()
+            .map(TierRow::tier)
+            .filter(each -> !context.dangerOf(each).isEmpty())
+            .toList();
     List<Runnable> actions = new ArrayList<>();
     try (Cursor<ChunkId, ChunkRow> cursor = rows.rows(ChunkTables.CHUNKS).scan(next, null)) {
       for (int scanned = 0; cursor.next(); scanned++) {
@@ -158,7 +170,7 @@ final class TierScan {
                 || tiers.image(row.id()) != null
                 || tiers.upload(row.id()) != null;
         if (movable) {
-          visit(ChunkMove.State.of(rows, goals, row.id()));
+          visit(ChunkMove.State.of(rows, goals, dangerous::contains, row.id()));
         }
         Runnable action =
             row.isOpen() || (movable && index.holdsWriterTable(row))
@@ -185,6 +197,10 @@ final class TierScan {
       if (goal != null) {
         (state.encoding() == null ? partial.lackingKey : partial.destinations).add(goal.name());
       }
+    }
+    Tier withheld = state.withheld();
+    if (withheld != null) {
+      partial.withheld.add(withheld.name());
     }
     boolean check = rechecking && state.damaged();
     ImageLocation image = state.image();

@@ -15,6 +15,7 @@ import io.oncefs.master.policy.StorageGoal;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.StoredImage;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.ListImages;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Compares the objects in one tier's bucket with the tables, page by page: when this master starts
  * to lead, and periodically after that. It orders orphans deleted, reports missing images, and
  * adopts what the masters before a metadata restore had uploaded. Between sweeps, it lists one
- * object now and then to notice an outage.
+ * object now and then to notice an outage. It also watches the bucket's lifecycle rules.
  */
 final class TierSweep {
   private static final int PAGE = 500;
@@ -41,6 +42,8 @@ final class TierSweep {
 
   private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(15);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long INSPECTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final TierContext context;
   private final Tier tier;
@@ -62,6 +65,7 @@ final class TierSweep {
   private boolean again;
   private long sweepDueNanos;
   private long callDueNanos;
+  private long inspectionDueNanos;
 
   TierSweep(TierContext context, Tier tier, ChunkMover mover, long periodNanos) {
     this.context = context;
@@ -72,6 +76,7 @@ final class TierSweep {
     this.deleter = new ImageDeleter(context, tier);
     this.sweepDueNanos = context.nanos();
     this.callDueNanos = sweepDueNanos;
+    this.inspectionDueNanos = sweepDueNanos;
   }
 
   Tier tier() {
@@ -112,6 +117,13 @@ final class TierSweep {
     List<ServerRow> live = busy || now - callDueNanos < 0 ? List.of() : context.liveServers();
     if (live.isEmpty()) {
       return;
+    }
+    if (now - inspectionDueNanos >= 0) {
+      inspectionDueNanos = now + INSPECTION_NANOS;
+      context.call(
+          live.get(0),
+          new ChunkRequest.InspectBucket(tier),
+          context.health(tier.name())::recordInspection);
     }
     busy = true;
     String from = after;

@@ -301,7 +301,10 @@ public final class Tiering {
   private String error(TierRow row) {
     String name = row.tier().name();
     ErasureCode code = row.tier().code();
-    if (code != null && (row.images() > 0 || scan.backlogBytes(name) > 0)) {
+    String danger = code == null || scan.hasWithheld(name) ? context.dangerOf(row.tier()) : "";
+    if (!danger.isEmpty()) {
+      return danger;
+    } else if (code != null && (row.images() > 0 || scan.backlogBytes(name) > 0)) {
       int hosts = StripeEncoding.place(context, code, 0).size();
       if (hosts < code.fragments()) {
         return "it needs "

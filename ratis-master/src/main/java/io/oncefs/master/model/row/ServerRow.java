@@ -27,4 +27,11 @@ public record ServerRow(
   public String chunkserver() {
     return Chunkservers.of(address, httpAddress);
   }
+
+  /**
+   * Returns the rack by which replicas are spread. Without a configured one, the host is the rack.
+   */
+  public String rackOrHost() {
+    return rack.isEmpty() ? "host " + address.substring(0, address.lastIndexOf(':') + 1) : rack;
+  }
 }

@@ -49,8 +49,8 @@ public final class TierCommand {
               + " only the settings that you give. Every live chunkserver first tries the bucket,"
               + " with the keys in the section [NAME] of its file"
               + " oncefs.chunkserver.tier-credentials. Take a metadata backup afterwards, because a"
-              + " restore needs the definition. The command warns if the bucket's versioning,"
-              + " object lock or lifecycle rules may harm the tier.",
+              + " restore needs the definition. A bucket with a lifecycle rule that expires or"
+              + " archives the objects is refused.",
       footer = "oncefs tier set cold s3://logs/oncefs --endpoint https://s3.example.com")
   int set(
       @Mixin ClusterOptions cluster,

@@ -79,7 +79,7 @@ final class ChunkProblems {
         "CHUNKS_SHARING_RACK",
         chunks.sharingRack(),
         Problem.DEGRADED,
-        "with too many replicas or fragments in one rack; "
+        "with too many replicas or fragments in one rack, or on one host without a rack; "
             + (chunks.balancing()
                 ? "they move to other racks, unless the servers there are too full"
                 : "no replica moves while balancing is stopped"),

@@ -34,8 +34,9 @@ final class TierProblems {
                 coded
                     ? "restart or add chunkservers; until then, new chunks stay replicated and lost"
                         + " fragments may not be rebuilt"
-                    : "check the object store, and the chunkservers' credentials for it; appends"
-                        + " and reads of replicated chunks continue"));
+                    : "check the object store, its lifecycle rules, and the chunkservers'"
+                        + " credentials for it; appends and reads of replicated chunks"
+                        + " continue"));
       }
       if (each.damaged() > 0) {
         problems.add(

@@ -12,6 +12,7 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.core.transactions.TransactionIndex;
@@ -56,6 +57,7 @@ final class QuiescenceCheck {
           new TransactionIndex(view::rows).undecided(0).transactions().size(),
           "undecided transactions");
       pending.addAll(misreplicated(view::rows, cluster));
+      pending.addAll(crowdedTails(view::rows, cluster));
       pending.addAll(TierCheck.pending(view::rows, cluster));
       for (SimServer each : cluster.servers) {
         if (!each.isUp()) {
@@ -98,6 +100,26 @@ final class QuiescenceCheck {
         .filter(each -> !cluster.lostStores.contains(each.store()))
         .map(each -> each + " is still to be dropped: " + index.row(new ChunkId(each.chunk())))
         .toList();
+  }
+
+  /** Lists the open chunks that could be in more racks. */
+  private static List<String> crowdedTails(RowSource rows, SimCluster cluster) {
+    Registry registry = new Registry(rows);
+    List<SimServer> serving =
+        cluster.servers.stream().filter(each -> !registry.isRetiring(each.id())).toList();
+    long racks = serving.stream().map(SimServer::rack).distinct().count();
+    return new ChunkIndex(rows)
+        .open(null, UNLIMITED).stream()
+            .filter(row ->
+                cluster.racks > 0
+                    && serving.stream()
+                            .filter(each -> row.isReplica(each.id()))
+                            .map(SimServer::rack)
+                            .distinct()
+                            .count()
+                        < Math.min(racks, row.replicas().size()))
+            .map(row -> row.id() + " is open in too few racks: " + row)
+            .toList();
   }
 
   /** Lists the chunks with too few or too many valid replicas. */

@@ -171,8 +171,8 @@ class SimulationTest {
   @Test
   @Tag("long")
   void aRepeatedOrderDoesNotReplaceAVerifiedObject() {
-    SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 29);
-    SimulationResult result = new Simulation(1_122_308_781, plan).run();
+    SimulationPlan plan = new SimulationPlan(Workload.TIERS, FaultMix.CALM, 10);
+    SimulationResult result = new Simulation(1, plan).run();
     assertEquals(List.of(), result.anomalies());
     assertTrue(
         result.probeHits().containsKey(CoverageProbe.IMAGE_REPEATED), "the seed lost its case");

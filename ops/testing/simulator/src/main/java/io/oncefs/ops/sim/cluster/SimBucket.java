@@ -4,6 +4,7 @@ import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.chunk.tier.BucketClient.ObjectRefused;
 import io.oncefs.common.Checks;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ImageLocation;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
@@ -53,12 +54,15 @@ public final class SimBucket implements BucketClient {
   /** The images that were read, and so may have been verified. */
   private final Set<String> read = new HashSet<>();
 
+  private final Map<String, Runnable> awaitingRead = new HashMap<>();
+
   private Set<BucketFault> faults = Set.of();
   private Set<String> refused = Set.of();
   private double probability;
   private List<String> credentials = List.of();
   private int late;
   private boolean hadFaults;
+  private boolean expiring;
   private long badReadNanos = -1;
   private Consumer<String> onChange = key -> {};
 
@@ -75,6 +79,11 @@ public final class SimBucket implements BucketClient {
   /** Refuses every get and delete of these objects, and of no others. */
   public void refuse(Set<String> keys) {
     refused = keys;
+  }
+
+  /** Adds or removes a lifecycle rule for all objects. */
+  public void setExpiring(boolean hasRule) {
+    expiring = hasRule;
   }
 
   /** Returns the keys of all objects, with the prefix of their tier. */
@@ -123,6 +132,11 @@ public final class SimBucket implements BucketClient {
   /** Returns the key of an image. */
   public static String keyOf(ImageLocation image) {
     return image.tier().prefix() + SimCluster.ID + "/" + image.id().name();
+  }
+
+  /** Runs an action once the object of an upload has been read. */
+  void afterFirstRead(ChunkRequest.UploadImage upload, Runnable action) {
+    awaitingRead.put(upload.tier().prefix() + SimCluster.ID + "/" + upload.id().name(), action);
   }
 
   boolean hits(BucketFault fault) {
@@ -205,6 +219,10 @@ public final class SimBucket implements BucketClient {
     }
     if (ImageId.parse(key.substring(key.lastIndexOf('/') + 1)) != null) {
       read.add(tier.prefix() + key);
+      Runnable waiting = awaitingRead.remove(tier.prefix() + key);
+      if (waiting != null) {
+        scheduler.after(1, waiting);
+      }
     }
     byte[] range =
         Arrays.copyOfRange(object, (int) offset, (int) Math.min(object.length, offset + length));
@@ -250,7 +268,10 @@ public final class SimBucket implements BucketClient {
   }
 
   @Override
-  public List<String> inspect(Tier tier) {
+  public List<String> inspect(Tier tier) throws Expiring {
+    if (expiring) {
+      throw new Expiring("a lifecycle rule expires the tier's objects");
+    }
     return List.of();
   }
 

@@ -228,15 +228,40 @@ public final class SimServer extends SimNode {
     StoreId served = id;
     started.serve(
         (ChunkService)
-            (caller, target, request, answer) ->
-                node.handle(
-                    caller,
-                    target,
-                    request,
-                    request instanceof ChunkRequest.Verify
-                        ? notingVerdict(served, request.chunk(), answer)
-                        : answer));
+            (caller, target, request, answer) -> {
+              if (request instanceof ChunkRequest.UploadImage upload
+                  && upload.id().attempt() % 4 == 0) {
+                cluster.bucket.afterFirstRead(upload, () -> repeat(upload));
+              }
+              node.handle(
+                  caller,
+                  target,
+                  request,
+                  request instanceof ChunkRequest.Verify
+                      ? notingVerdict(served, request.chunk(), answer)
+                      : answer);
+            });
     node.start();
+  }
+
+  /**
+   * Delivers a duplicate of an order while its object is verified. The network alone rarely does.
+   */
+  private void repeat(ChunkRequest.UploadImage upload) {
+    if (running != null && isRunning()) {
+      running.handle(
+          CallContext.UNAUTHENTICATED,
+          id,
+          upload,
+          reply ->
+              cluster
+                  .coverage()
+                  .counts()
+                  .hitIf(
+                      reply instanceof ChunkReply.Refused refused
+                          && refused.detail() == ChunkRequest.TierTask.ALREADY_BEGUN,
+                      CoverageProbe.IMAGE_REPEATED));
+    }
   }
 
   /** Delivers a delayed request, whose sender no longer waits for the reply. */

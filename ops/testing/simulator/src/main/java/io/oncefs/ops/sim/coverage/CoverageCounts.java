@@ -11,7 +11,7 @@ public final class CoverageCounts {
     counts.merge(probe, 1L, Long::sum);
   }
 
-  void hitIf(boolean condition, CoverageProbe probe) {
+  public void hitIf(boolean condition, CoverageProbe probe) {
     if (condition) {
       hit(probe);
     }

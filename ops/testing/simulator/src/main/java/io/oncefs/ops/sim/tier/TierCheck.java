@@ -17,6 +17,7 @@ import io.oncefs.ops.sim.cluster.SimBucket;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.protocol.ImageLocation;
+import io.oncefs.protocol.tier.ErasureCode;
 import io.oncefs.protocol.tier.ImageId;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
@@ -68,8 +69,9 @@ public final class TierCheck {
       }
       ImageLocation image = new ChunkIndex(rows).locateImage(row);
       String place = image == null ? Tier.REPLICATED : image.tier().name();
-      if (tiers.upload(row.id()) != null || (!row.isOpen() && !place.equals(goals.of(row)))) {
-        pending.add(row.id() + " is " + place + ", but belongs in " + goals.of(row) + ": " + row);
+      String goal = lacksRacks(goals.of(row), cluster) ? Tier.REPLICATED : goals.of(row);
+      if (tiers.upload(row.id()) != null || (!row.isOpen() && !place.equals(goal))) {
+        pending.add(row.id() + " is " + place + ", but belongs in " + goal + ": " + row);
       }
       if (image != null
           && (!(image.tier().isCode() || unused.remove(SimBucket.keyOf(image)))
@@ -104,6 +106,14 @@ public final class TierCheck {
       pending.add("objects are still being written or deleted");
     }
     return pending;
+  }
+
+  /**
+   * Returns whether a tier is a code that cannot survive the loss of one of the cluster's racks.
+   */
+  static boolean lacksRacks(String tier, SimCluster cluster) {
+    ErasureCode code = ErasureCode.named(tier);
+    return code != null && cluster.racks > 1 && cluster.racks * code.parity() < code.fragments();
   }
 
   /**

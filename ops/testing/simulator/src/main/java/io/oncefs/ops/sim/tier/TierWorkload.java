@@ -3,7 +3,9 @@ package io.oncefs.ops.sim.tier;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.servers.Registry;
+import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
@@ -40,6 +42,7 @@ public final class TierWorkload extends ActorWorkload {
   private static final String UNREAD_FILE = "/unread";
   private static final String PREFETCHED_FILE = "/prefetched";
   private static final String REFUSED_FILE = "/refused";
+  private static final String ENDANGERED_FILE = "/endangered";
   private static final String RECALLED_FILE = "/recalled";
 
   private final SplittableRandom random;
@@ -108,6 +111,10 @@ public final class TierWorkload extends ActorWorkload {
               .count();
         })
             < code.fragments();
+  }
+
+  private boolean takesChunks(String tier) {
+    return !lacksServers(new Policy(tier, 0)) && !TierCheck.lacksRacks(tier, cluster);
   }
 
   @Override
@@ -249,7 +256,7 @@ public final class TierWorkload extends ActorWorkload {
   @Override
   public void deleteAll(SimClient client) {
     String tier = tiers.get(random.nextInt(tiers.size()));
-    if (encodes && random.nextBoolean() && !lacksServers(new Policy(tier, 0))) {
+    if (encodes && random.nextBoolean() && takesChunks(tier)) {
       keys.followSecret(client, tier);
     }
     if (!buckets().isEmpty()) {
@@ -261,9 +268,11 @@ public final class TierWorkload extends ActorWorkload {
         refuseOneObject(client);
       } else if (extra == 1) {
         readPrefetched(client);
+      } else if (extra == 2) {
+        addLifecycleRule(client);
       }
     }
-    if (encodes && !lacksServers(new Policy(tier, 0))) {
+    if (encodes && takesChunks(tier)) {
       if (withLocks) {
         keys.destroyLockedKey(client, tier);
       }
@@ -283,6 +292,28 @@ public final class TierWorkload extends ActorWorkload {
     seal(client, path);
     run.stepFor(10 * SECOND, path + " to move");
     return file;
+  }
+
+  /** Checks that a chunk comes back from a bucket that has begun to expire its objects. */
+  private void addLifecycleRule(SimClient client) {
+    FileId file = writeCold(client, ENDANGERED_FILE, new byte[1_000]);
+    cluster.bucket.setExpiring(true);
+    for (int seconds = 0; hasImage(file) && seconds < 400; seconds++) {
+      run.stepFor(SECOND, ENDANGERED_FILE + " to move back");
+    }
+    if (hasImage(file)) {
+      run.anomaly(ENDANGERED_FILE + " stays in a bucket that expires it");
+    }
+    cluster.bucket.setExpiring(false);
+    delete(client, ENDANGERED_FILE);
+    run.stepFor(80 * SECOND, "the end of the rule to be noticed");
+  }
+
+  private boolean hasImage(FileId file) {
+    return cluster.read(rows ->
+        new ChunkIndex(rows)
+            .firstExtents(file, Integer.MAX_VALUE).stream()
+                .anyMatch(each -> new TierIndex(rows).image(each.chunk().id()) != null));
   }
 
   private void readPrefetched(SimClient client) {

@@ -12,6 +12,8 @@ x-server: &server
     dockerfile: ops/deploy/container/Dockerfile
   environment:
     ONCEFS_MASTERS: master1:9640,master2:9640,master3:9640
+    # Every container on this network, and every user of this machine, is an administrator.
+    ONCEFS_PLAINTEXT: "true"
   restart: unless-stopped
   stop_grace_period: 1m
   read_only: true

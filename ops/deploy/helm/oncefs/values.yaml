@@ -12,10 +12,17 @@ clusterDomain: cluster.local
 env:
   ONCEFS_LOG_FORMAT: json
 
-# Each secret holds ca.crt, tls.crt and tls.key of one identity. A server's certificate must name its pods:
-# *.RELEASE-master.NAMESPACE.svc.cluster.local, or the same with -chunkserver.
 tls:
-  enabled: false
+  # Null: a new installation gets TLS with certificates that the chart makes, and an upgrade keeps what it has.
+  # True: TLS with the secrets below, unless the chart has made the certificates. `helm template` needs true or plaintext.
+  enabled: null
+  # If true, the servers may run without TLS. Everybody who can reach a pod is then an administrator.
+  plaintext: false
+  # If true, the chart makes a CA and the certificates, in the secrets RELEASE-tls-NAME. It never replaces or deletes them.
+  # Null: true if tls.enabled is null in a new installation, or if that CA exists.
+  generate: null
+  # Each secret holds ca.crt, tls.crt and tls.key of one identity. A server's certificate must name its pods:
+  # *.RELEASE-master.NAMESPACE.svc.cluster.local, or the same with -chunkserver.
   masterSecret: oncefs-master
   chunkserverSecret: oncefs-chunkserver
   # Its certificate names the service, RELEASE-gateway.NAMESPACE.svc.cluster.local.

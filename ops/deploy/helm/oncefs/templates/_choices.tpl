@@ -15,12 +15,7 @@ Only a new installation gets zones and accounts unasked. `helm template` cannot 
 {{- $before := dig "metadata" "annotations" "oncefs.io/choices" "{}" $running | fromJson }}
 {{- /* Without a connection, lookup returns nothing at all, and not an empty list. */}}
 {{- $claims := lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" }}
-{{- $hasData := not (empty $running) }}
-{{- range $claims.items }}
-  {{- if regexMatch (printf "^disk[0-9]+-%s-(master|chunkserver)-[0-9]+$" (regexQuoteMeta $.Release.Name)) .metadata.name }}
-    {{- $hasData = true }}
-  {{- end }}
-{{- end }}
+{{- $hasData := not (empty (include "oncefs.hasData" .)) }}
 {{- $new := and (not (empty $claims)) (not $hasData) }}
 {{- $ownRacks := pick (.Values.env | default dict) "ONCEFS_CHUNKSERVER_RACK" "ONCEFS_MASTER_RACK" "ONCEFS_CLIENT_RACK" }}
 
@@ -70,4 +65,16 @@ creates it for this role. Takes a list of the root context and the role.
 {{- else }}
   {{- toJson (dict "name" $shared) }}
 {{- end }}
+{{- end }}
+
+{{/* "true" if the release has StatefulSets, or volumes of an earlier installation. Otherwise nothing. */}}
+{{- define "oncefs.hasData" -}}
+{{- $found := false }}
+{{- range $role := list "master" "chunkserver" }}
+  {{- $found = or $found (lookup "apps/v1" "StatefulSet" $.Release.Namespace (printf "%s-%s" $.Release.Name $role)) }}
+{{- end }}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+  {{- $found = or $found (regexMatch (printf "^disk[0-9]+-%s-(master|chunkserver)-[0-9]+$" (regexQuoteMeta $.Release.Name)) .metadata.name) }}
+{{- end }}
+{{- if $found }}true{{ end }}
 {{- end }}

@@ -1,8 +1,9 @@
+{{- $tls := include "oncefs.tls" . | fromJson }}
 {{- if .Values.gateway.replicas }}
 {{- $name := printf "%s-gateway" .Release.Name }}
 {{- $selector := include "oncefs.selector" (list $ "gateway") }}
 {{- $pod := include "oncefs.pod" (list $ "gateway" .Values.gateway.resources) | fromYaml }}
-{{- $scheme := ternary "HTTPS" "HTTP" .Values.tls.enabled }}
+{{- $scheme := ternary "HTTPS" "HTTP" $tls.enabled }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -54,9 +55,12 @@ spec:
           env:
             - name: ONCEFS_MASTERS
               value: {{ include "oncefs.masters" . | quote }}
-            {{- if .Values.tls.enabled }}
+            {{- if $tls.enabled }}
             - name: ONCEFS_TLS_DIR
               value: /etc/oncefs/tls
+            {{- else }}
+            - name: ONCEFS_PLAINTEXT
+              value: "true"
             {{- end }}
             {{- with $pod.env }}{{ toYaml . | nindent 12 }}{{ end }}
             {{- range $key, $value := .Values.env }}
@@ -93,7 +97,7 @@ spec:
           volumeMounts:
             - name: tmp
               mountPath: /tmp
-            {{- if .Values.tls.enabled }}
+            {{- if $tls.enabled }}
             - name: tls
               mountPath: /etc/oncefs/tls/gateway
               readOnly: true
@@ -103,10 +107,10 @@ spec:
         - name: tmp
           emptyDir: {}
         {{- with $pod.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
-        {{- if .Values.tls.enabled }}
+        {{- if $tls.enabled }}
         - name: tls
           secret:
-            secretName: {{ required "each identity in tls needs a secret" .Values.tls.gatewaySecret }}
+            secretName: {{ required "each identity in tls needs a secret" $tls.secrets.gateway }}
             defaultMode: 0440
         {{- end }}
 {{- end }}

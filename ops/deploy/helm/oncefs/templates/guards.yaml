@@ -2,6 +2,12 @@
 Refuses values that would lose the quorum or a volume, or that no pod could run with, before anything is changed. Most checks
 compare them with what is in the Kubernetes cluster, and so have no effect in `helm template`. It creates no resource.
 */}}
+{{- $tls := include "oncefs.tls" . | fromJson }}
+{{- if and (not $tls.enabled) (not .Values.tls.plaintext) }}
+  {{- fail "without TLS, everybody who can reach a pod is an administrator; set tls.plaintext=true to accept that, or tls.enabled=true with your secrets. The chart makes certificates only for a new installation by `helm install`, or with tls.generate=true" }}
+{{- else if and $tls.generate (not $tls.connected) }}
+  {{- fail "tls.generate needs `helm install` or `helm upgrade`, because each rendering without a connection would replace the CA" }}
+{{- end }}
 {{- $modes := dict "off" 0 "allow" 1 "prefer" 2 "require" 3 }}
 {{- range $role := list "master" "chunkserver" }}
 {{- $values := index $.Values $role }}
@@ -42,7 +48,7 @@ compare them with what is in the Kubernetes cluster, and so have no effect in `h
   {{- end }}
 
   {{- $before := ternary ($env.ONCEFS_TLS_MODE | default "require") "off" (hasKey $env "ONCEFS_TLS_DIR") | lower }}
-  {{- $after := ternary (($.Values.env | default dict).ONCEFS_TLS_MODE | default "require") "off" $.Values.tls.enabled | lower }}
+  {{- $after := ternary (($.Values.env | default dict).ONCEFS_TLS_MODE | default "require") "off" $tls.enabled | lower }}
   {{- $step := sub (get $modes $after) (get $modes $before) }}
   {{- if or (gt $step 1) (lt $step -1) }}
     {{- fail (printf "TLS cannot go from %s to %s, because restarted servers could not reach the others; pass through env.ONCEFS_TLS_MODE=allow and prefer, and restart after each step" $before $after) }}
@@ -107,7 +113,7 @@ compare them with what is in the Kubernetes cluster, and so have no effect in `h
     {{- fail "jwt needs one source of keys; set either jwt.kubernetes=true or jwt.configMap" }}
   {{- else if not $jwt.issuer }}
     {{- fail "jwt.issuer is not set; for Kubernetes, see: kubectl get --raw /.well-known/openid-configuration" }}
-  {{- else if not .Values.tls.enabled }}
+  {{- else if not $tls.enabled }}
     {{- fail "jwt needs tls.enabled=true, because tokens are sent only over TLS" }}
   {{- end }}
 {{- end }}

@@ -1,10 +1,11 @@
+{{- $tls := include "oncefs.tls" . | fromJson }}
 {{- range $mirror := .Values.mirrors }}
 {{- $selector := include "oncefs.selector" (list $ (printf "mirror-%s" $mirror.name)) }}
 {{- $pod := include "oncefs.pod" (list $ "mirror" ($mirror.resources | default dict)) | fromYaml }}
 {{- $args := list "mirror" "run" "--from" $mirror.from }}
 {{- $secrets := dict }}
-{{- if $.Values.tls.enabled }}
-{{- $_ := set $secrets "target" $.Values.tls.adminSecret }}
+{{- if $tls.enabled }}
+{{- $_ := set $secrets "target" $tls.secrets.admin }}
 {{- end }}
 {{- with $mirror.tlsSecret }}
 {{- $_ := set $secrets "source" . }}
@@ -47,7 +48,7 @@ spec:
               value: {{ include "oncefs.masters" $ | quote }}
             - name: ONCEFS_SUPERVISED
               value: "1"
-            {{- if $.Values.tls.enabled }}
+            {{- if $tls.enabled }}
             - name: ONCEFS_TLS_DIR
               value: /etc/oncefs/target
             {{- end }}

@@ -1,15 +1,16 @@
+{{- $tls := include "oncefs.tls" . | fromJson }}
 {{- range $role, $port := dict "master" 9640 "chunkserver" 9650 }}
 {{- $values := index $.Values $role }}
 {{- $name := printf "%s-%s" $.Release.Name $role }}
 {{- $selector := include "oncefs.selector" (list $ $role) }}
-{{- $scheme := ternary "HTTPS" "HTTP" $.Values.tls.enabled }}
+{{- $scheme := ternary "HTTPS" "HTTP" $tls.enabled }}
 {{- $disks := until (int ($values.disks | default 1)) }}
 {{- $maintenance := and (eq $role "master") $.Values.master.maintenance }}
 {{- $secrets := dict }}
-{{- if and $.Values.tls.enabled (eq $role "master") }}
-{{- $secrets = dict "master" $.Values.tls.masterSecret "admin" $.Values.tls.adminSecret }}
-{{- else if $.Values.tls.enabled }}
-{{- $secrets = dict "chunkserver" $.Values.tls.chunkserverSecret }}
+{{- if and $tls.enabled (eq $role "master") }}
+{{- $secrets = dict "master" $tls.secrets.master "admin" $tls.secrets.admin }}
+{{- else if $tls.enabled }}
+{{- $secrets = dict "chunkserver" $tls.secrets.chunkserver }}
 {{- end }}
 {{- $files := include "oncefs.files" (list $ $role) | fromYaml }}
 {{- $pod := include "oncefs.pod" (list $ $role $values.resources) | fromYaml }}
@@ -82,6 +83,9 @@ spec:
             {{- if $secrets }}
             - name: ONCEFS_TLS_DIR
               value: /etc/oncefs/tls
+            {{- else }}
+            - name: ONCEFS_PLAINTEXT
+              value: "true"
             {{- end }}
             {{- with $pod.env }}{{ toYaml . | nindent 12 }}{{ end }}
             {{- range $key, $value := $files.env }}

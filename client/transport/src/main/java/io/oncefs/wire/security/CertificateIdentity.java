@@ -8,12 +8,19 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identity in a certificate. It is a URI among the subject alternative names, such as {@code
  * oncefs://prod/client/alice?groups=dev,ops}.
+ *
+ * <p>Helm cannot issue such a name. So a certificate without one may have the URI as its subject,
+ * but only if its issuer's subject is {@link #authorityOf the cluster's URI}. Any other CA may let
+ * those who request a certificate choose its subject.
  *
  * @param cluster the cluster's name
  */
@@ -21,6 +28,7 @@ public record CertificateIdentity(
     String cluster, Role role, String principal, List<String> groups) {
   private static final String SCHEME = "oncefs://";
   private static final Integer URI_NAME = 6;
+  private static final Pattern AUTHORITY = Pattern.compile("CN=" + SCHEME + "([A-Za-z0-9_.-]+)");
   private static final Pattern FORM =
       Pattern.compile(SCHEME + "([^/]+)/([a-z]+)/([^/?]+)(?:\\?groups=(.+))?");
 
@@ -41,6 +49,10 @@ public record CertificateIdentity(
                   .map(each -> String.valueOf(each.get(1)))
                   .filter(each -> each.startsWith(SCHEME))
                   .toList();
+      CertificateIdentity inSubject = uris.isEmpty() ? ofSubject(certificate) : null;
+      if (inSubject != null) {
+        return inSubject;
+      }
       Checks.argument(uris.size() == 1, "it has %s such names", uris.size());
       return parse(uris.get(0));
     } catch (CertificateParsingException | IllegalArgumentException malformed) {
@@ -50,6 +62,20 @@ public record CertificateIdentity(
               + "CLUSTER/ROLE/NAME: "
               + malformed.getMessage());
     }
+  }
+
+  private static @Nullable CertificateIdentity ofSubject(X509Certificate certificate) {
+    String subject = certificate.getSubjectX500Principal().getName();
+    return authorityOf(certificate.getIssuerX500Principal())
+        .filter(cluster -> subject.startsWith("CN=" + SCHEME + cluster + "/"))
+        .map(cluster -> parse(subject.substring("CN=".length())))
+        .orElse(null);
+  }
+
+  /** Returns the cluster of a CA whose whole subject is {@code CN=oncefs://CLUSTER}. */
+  public static Optional<String> authorityOf(X500Principal subject) {
+    Matcher name = AUTHORITY.matcher(subject.getName());
+    return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
   }
 
   /**

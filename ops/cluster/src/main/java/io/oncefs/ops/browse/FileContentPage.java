@@ -7,7 +7,6 @@ import io.oncefs.ops.http.view.MasterView;
 import io.oncefs.protocol.file.FileStatus;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * Serves a piece of a file that the caller may read. Pieces bound the memory and the duration of a
@@ -15,18 +14,9 @@ import java.util.regex.Pattern;
  */
 final class FileContentPage extends CallerPage {
   private static final int PIECE_BYTES_MAX = 1 << 20;
-  private static final Pattern ADDRESS = Pattern.compile("(localhost|[0-9.]+|\\[.*])(:[0-9]+)?");
-
-  private final MasterView master;
 
   FileContentPage(MasterView master) {
     super(master);
-    this.master = master;
-  }
-
-  @Override
-  public boolean servesAnonymouslyAt(String host) {
-    return ADDRESS.matcher(host).matches() || host.equalsIgnoreCase(master.httpAddress());
   }
 
   @Override

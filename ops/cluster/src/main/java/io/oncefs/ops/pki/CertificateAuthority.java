@@ -23,6 +23,7 @@ import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -30,6 +31,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
@@ -77,7 +79,8 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
 
   /** Returns the name of the cluster that this CA was created for. */
   public String cluster() {
-    return subject().getRDNs(BCStyle.O)[0].getFirst().getValue().toString();
+    return CertificateIdentity.authorityOf(certificate.getSubjectX500Principal())
+        .orElseGet(() -> subject().getRDNs(BCStyle.O)[0].getFirst().getValue().toString());
   }
 
   private X500Name subject() {
@@ -110,15 +113,22 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
             .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
             .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
-            .addExtension(
-                Extension.authorityKeyIdentifier,
-                false,
-                extensions().createAuthorityKeyIdentifier(certificate.getPublicKey()))
+            .addExtension(Extension.authorityKeyIdentifier, false, authorityKey())
             .addExtension(
                 Extension.subjectAlternativeName,
                 false,
                 new GeneralNames(names.toArray(GeneralName[]::new)));
     return new Issued(sign(builder, key), pair.getPrivate());
+  }
+
+  /** The id must be the one in the CA's certificate, which another program may have made. */
+  private AuthorityKeyIdentifier authorityKey() throws IOException {
+    byte[] own = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+    return own == null
+        ? extensions().createAuthorityKeyIdentifier(certificate.getPublicKey())
+        : new AuthorityKeyIdentifier(
+            SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(own))
+                .getKeyIdentifier());
   }
 
   private static X500Name name(String cluster, String commonName) {

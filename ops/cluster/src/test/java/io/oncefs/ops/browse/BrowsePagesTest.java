@@ -1,16 +1,13 @@
 package io.oncefs.ops.browse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.ops.http.HttpResponse;
-import io.oncefs.ops.http.Page;
 import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.pages.AdminPages;
 import io.oncefs.ops.http.pages.SampleMaster;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -18,15 +15,6 @@ import org.junit.jupiter.api.Test;
 
 class BrowsePagesTest {
   private final SampleMaster master = new SampleMaster();
-
-  @Test
-  void storedBytesAreNotServedAnonymouslyUnderAForeignName() {
-    Page content = BrowsePages.of(master).get(Route.FILE_CONTENT.path());
-    for (String host : List.of("localhost:9642", "127.0.0.1", "[::1]:9642", master.httpAddress())) {
-      assertTrue(content.servesAnonymouslyAt(host), host);
-    }
-    assertFalse(content.servesAnonymouslyAt("localhost.example.com:9642"));
-  }
 
   @Test
   void theRouteTableListsExactlyThePagesOfAMaster() {

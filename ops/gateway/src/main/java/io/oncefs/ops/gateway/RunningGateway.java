@@ -148,7 +148,7 @@ final class RunningGateway implements Gateway {
             GatewaySettings.httpOf(settings.address()).port(),
             AdminPages.of(this),
             AdminPages.actions(this),
-            guard,
+            guard.answeringTo(List.of(settings.address().toString())),
             authenticator));
     SecurityStatus.publish(this, host.clock());
     repeat("gateway-certificates", TICK, () -> authenticator.credentials().reload());

@@ -60,7 +60,7 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
             Quorum.port(httpAddress()),
             AdminPages.of(this),
             AdminPages.actions(this),
-            guard,
+            guard.answeringTo(List.of(address(), httpAddress())),
             authenticator);
     metrics.counter(
         "security.denials",

@@ -82,7 +82,7 @@ public final class RunningMaster implements MasterView, AutoCloseable {
             Quorum.port(httpAddress()),
             pages,
             AdminPages.actions(this),
-            guard,
+            guard.answeringTo(List.of(address())),
             server.authenticator());
     SecurityStatus.publish(this, clock);
   }

@@ -7,7 +7,12 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +24,10 @@ public final class AdminGuard {
   static final String HEADER = "Authorization";
   static final String SCHEME = "Bearer ";
 
+  private static final Pattern PORT = Pattern.compile(":[0-9]*$");
+  private static final Pattern NO_FOREIGN_NAME = Pattern.compile("localhost|[0-9.]+|\\[.*]");
+
+  private final Set<String> names;
   private final String token;
   private final Predicate<InetAddress> masters;
 
@@ -29,8 +38,45 @@ public final class AdminGuard {
    * @param masters tests whether an address is that of a master's host
    */
   public AdminGuard(String token, Predicate<InetAddress> masters) {
+    this(token, masters, Set.of());
+  }
+
+  private AdminGuard(String token, Predicate<InetAddress> masters, Set<String> names) {
     this.token = token;
     this.masters = masters;
+    this.names = names;
+  }
+
+  /** Returns a guard that also answers to these host names, each with or without a port. */
+  public AdminGuard answeringTo(List<String> hosts) {
+    Stream<String> added = hosts.stream().map(AdminGuard::nameIn);
+    return new AdminGuard(
+        token,
+        masters,
+        Stream.concat(names.stream(), added).collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static String nameIn(String host) {
+    String name = PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
+    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+  }
+
+  /**
+   * Refuses a caller without an identity that uses a foreign name. A web page can point its own
+   * name at this server, and may then send any request and read the response.
+   *
+   * @param host the request's {@code Host} header, which every browser sends
+   */
+  @Nullable HttpResponse refusalOfHost(@Nullable String host) {
+    return host == null
+            || names.contains(nameIn(host))
+            || NO_FOREIGN_NAME.matcher(nameIn(host)).matches()
+        ? null
+        : HttpResponse.failure(
+            403,
+            "WRONG_HOST",
+            "without authentication, address this server as localhost, by its IP address, by the"
+                + " name in its own address, or by one of oncefs.admin-hosts");
   }
 
   /**

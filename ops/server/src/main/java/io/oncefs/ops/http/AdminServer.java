@@ -127,7 +127,8 @@ public final class AdminServer implements AutoCloseable {
       named.initCause(taken);
       throw named;
     }
-    AdminServer server = new AdminServer(http, pages, actions, guard, access);
+    AdminServer server =
+        new AdminServer(http, pages, actions, guard.answeringTo(List.of(host)), access);
     http.setExecutor(server.threads);
     http.createContext("/", server::answer);
     http.start();
@@ -175,9 +176,16 @@ public final class AdminServer implements AutoCloseable {
       return denial;
     }
     CallContext caller = decision.caller();
+    HttpResponse foreign =
+        caller.method() == CallContext.Method.NONE
+                && access.checksHost(exchange, String.valueOf(path))
+            ? guard.refusalOfHost(exchange.getRequestHeaders().getFirst("Host"))
+            : null;
+    if (foreign != null) {
+      return foreign;
+    }
     if (method.equals("GET") || method.equals("HEAD")) {
-      return page(
-          path, query, caller, String.valueOf(exchange.getRequestHeaders().getFirst("Host")));
+      return page(path, query, caller);
     }
     Action action = method.equals("POST") ? actions.get(path) : null;
     if (action == null) {
@@ -215,20 +223,13 @@ public final class AdminServer implements AutoCloseable {
         405, "METHOD_NOT_ALLOWED", method + " is not allowed here; use GET");
   }
 
-  private HttpResponse page(
-      @Nullable String path, @Nullable String query, CallContext caller, String host) {
+  private HttpResponse page(@Nullable String path, @Nullable String query, CallContext caller) {
     Page page = pages.get(path);
     if (page == null) {
       return HttpResponse.failure(
           404, "NOT_FOUND", "no such page; the pages are " + pages.keySet());
     }
-    if (caller.method() == CallContext.Method.NONE && !page.servesAnonymouslyAt(host)) {
-      return HttpResponse.failure(
-          403,
-          "WRONG_HOST",
-          "without authentication, address this server as localhost, by its IP address, or by its"
-              + " name in oncefs.masters");
-    }
+
     try {
       return page.get(parameters(query), caller);
     } catch (RuntimeException defect) {

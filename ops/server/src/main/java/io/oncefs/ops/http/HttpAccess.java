@@ -77,6 +77,16 @@ final class HttpAccess {
     }
   }
 
+  /**
+   * Returns whether a caller without an identity must use one of the server's names. A probe tells
+   * nothing, and a load balancer may send it under any name. With TLS, a browser checks the name
+   * itself.
+   */
+  boolean checksHost(HttpExchange exchange, String path) {
+    return RouteAccess.of(path) != RouteAccess.PUBLIC
+        || (path.equals(Route.HOME.path()) && !(exchange instanceof HttpsExchange));
+  }
+
   private String token(HttpExchange exchange) {
     String header = exchange.getRequestHeaders().getFirst(AdminGuard.HEADER);
     String token =

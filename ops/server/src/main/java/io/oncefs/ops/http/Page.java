@@ -20,12 +20,4 @@ public interface Page {
   default HttpResponse get(Map<String, String> query, CallContext caller) {
     return get(query);
   }
-
-  /**
-   * Whether a caller without an identity may use this {@code Host} header. A foreign web page can
-   * point its own name at this server, and then read the responses.
-   */
-  default boolean servesAnonymouslyAt(String host) {
-    return true;
-  }
 }

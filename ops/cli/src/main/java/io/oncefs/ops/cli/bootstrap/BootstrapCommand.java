@@ -14,7 +14,7 @@ import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
-import io.oncefs.ops.http.health.SecurityStatus;
+import io.oncefs.ops.pki.PkiDirectory;
 import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -90,9 +91,17 @@ public final class BootstrapCommand implements Callable<Integer> {
   @Option(
       names = "--secure",
       description =
-          "Use TLS, identities and permissions. With --local, a CA and all certificates are"
-              + " created. On several hosts, give --tls-dir.")
+          "Use TLS, identities and permissions. This is the default unless all masters are on"
+              + " loopback. The first master's host creates a CA and the certificates; give the"
+              + " other hosts theirs with --tls-dir.")
   private boolean secure;
+
+  @Option(
+      names = "--plaintext",
+      description =
+          "Do without TLS beyond loopback. Everybody who can reach the cluster is then an"
+              + " administrator.")
+  private boolean plaintext;
 
   @Option(
       names = "--tls-dir",
@@ -114,7 +123,11 @@ public final class BootstrapCommand implements Callable<Integer> {
             ? DeploymentHome.inDefaultLocation(clusterName, System.getenv())
             : new DeploymentHome(directory);
     RangeCheck.seconds("--timeout", seconds, 0, SECONDS_MAX);
-    BootstrapRequest request = new BootstrapRequest(clusterName, masters(home));
+    if (plaintext && (secure || certificates != null)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--plaintext cannot be combined with --secure or --tls-dir");
+    }
+    BootstrapRequest request = new BootstrapRequest(clusterName, masters(home), plaintext);
     if (request.masters().size() == 2) {
       options.say("warning: two masters tolerate no failure; use three to tolerate one");
     }
@@ -139,23 +152,54 @@ public final class BootstrapCommand implements Callable<Integer> {
     if (!created) {
       if (certificates != null) {
         DeploymentTls.link(home, certificates, Role.MASTER);
-      } else if (secure && local != null) {
-        DeploymentTls.create(home, request.name(), List.of());
-      } else if (secure && !DeploymentTls.exists(home)) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
-            "--secure on several hosts needs this host's certificates: give --tls-dir DIR",
-            "oncefs pki init --help");
+      } else if (!DeploymentTls.exists(home) && (secure || needsTls(request))) {
+        createCertificates(home, request);
       }
       credentials = DeploymentTls.administrator(home);
     }
-    if (!credentials.requiresTls()) {
-      request.localMasters().stream()
-          .flatMap(each -> SecurityStatus.plaintextWarning(each).stream())
-          .findFirst()
-          .ifPresent(warning -> options.say("warning: " + warning));
+    if (plaintext && credentials.isEnabled()) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          home.directory() + " has the certificates of a secure cluster",
+          created
+              ? "leave out --plaintext, or choose another --dir"
+              : "leave out --plaintext, or delete " + DeploymentTls.directory(home));
     }
     return credentials;
+  }
+
+  private boolean needsTls(BootstrapRequest request) throws CommandFailure {
+    return !plaintext
+        && request.masters().stream().anyMatch(each -> Quorum.loopback(each).isEmpty())
+        && !ConfigOptions.of(null, Section.SHARED, Map.of()).allowsPlaintext();
+  }
+
+  /** All hosts need the same CA, so only the first master's host may create one. */
+  private void createCertificates(DeploymentHome home, BootstrapRequest request)
+      throws IOException, CommandFailure {
+    String first = request.masters().get(0);
+    if (!Quorum.isLocal(first)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          request.localMasters().isEmpty()
+              ? "none of " + request.masterList() + " is an address of this machine"
+              : "this host needs its certificates, which the same command creates on "
+                  + Quorum.host(first),
+          "copy this host's directory of pki/hosts from there, and add --tls-dir DIR; or add"
+              + " --plaintext on every host to do without TLS");
+    }
+    DeploymentTls.create(
+        home, request.name(), local != null ? List.of() : hostsOf(request.localMasters()));
+    for (String host : hostsOf(request.remoteMasters())) {
+      Path issued =
+          new PkiDirectory(DeploymentTls.pki(home)).issueHost(List.of(host), PkiDirectory.LIFETIME);
+      options.say(
+          "copy " + issued + " to " + host + ", and give that directory there with --tls-dir");
+    }
+  }
+
+  private static List<String> hostsOf(List<String> masters) {
+    return masters.stream().map(Quorum::host).distinct().toList();
   }
 
   private List<String> masters(DeploymentHome home) throws IOException, CommandFailure {

@@ -65,7 +65,7 @@ record EarlierQuorum(@Nullable ClusterId cluster, String proof) {
   /** Writes the cluster file if that was lost too, because {@code replace-master} needs it. */
   void restoreClusterFile(DeploymentHome home, BootstrapRequest request) throws IOException {
     if (cluster != null && ClusterFile.find(home.configuration()).isEmpty()) {
-      ClusterFile.write(home.configuration(), new Quorum(cluster, request.masters()));
+      request.writeTo(home.configuration(), cluster);
     }
   }
 }

@@ -27,6 +27,7 @@ record LaunchSpec(
   static LaunchSpec master(DeploymentHome home, Path configuration, String name, String address)
       throws CommandFailure {
     Settings settings = ConfigOptions.of(configuration, Section.MASTER);
+    settings.requireProtection("master", address);
     ServerCertificate.check(name, Role.MASTER, address, settings.credentials());
     return new LaunchSpec(
         name,
@@ -39,6 +40,7 @@ record LaunchSpec(
   static LaunchSpec chunkserver(DeploymentHome home, String name, String address)
       throws CommandFailure {
     Settings settings = ConfigOptions.of(home.configuration(), Section.CHUNKSERVER);
+    settings.requireProtection("chunkserver", address);
     ServerCertificate.check(name, Role.CHUNKSERVER, address, settings.credentials());
     return new LaunchSpec(
         name,
@@ -51,6 +53,7 @@ record LaunchSpec(
   static LaunchSpec gateway(DeploymentHome home, String name, HostPort address)
       throws CommandFailure {
     Settings settings = ConfigOptions.of(home.configuration(), Section.GATEWAY);
+    settings.requireProtection("gateway", address.toString());
     ServerCertificate.check(name, Role.GATEWAY, address.toString(), settings.credentials());
     return new LaunchSpec(
         name,

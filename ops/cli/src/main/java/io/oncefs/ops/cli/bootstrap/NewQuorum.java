@@ -69,7 +69,7 @@ final class NewQuorum {
       local.format(quorum);
       awaitOtherHosts(quorum, local.startable());
       if (earlier == null && ClusterFile.find(home.configuration()).isEmpty()) {
-        ClusterFile.write(home.configuration(), quorum);
+        request.writeTo(home.configuration(), quorum.cluster());
       }
     }
     return Optional.ofNullable(earlier);

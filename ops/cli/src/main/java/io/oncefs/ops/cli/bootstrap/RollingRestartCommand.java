@@ -22,7 +22,9 @@ import io.oncefs.protocol.cluster.FeatureLevel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -91,9 +93,25 @@ public final class RollingRestartCommand implements Callable<Integer> {
                 + " is neither a chunkserver, a gateway nor one of oncefs.masters");
       }
     }
+    // Preparing a launch checks its settings, so that no server is stopped if one could not start.
+    Map<String, LaunchSpec> launches = new HashMap<>();
+    for (String each : quorum.masters()) {
+      String name = Bootstrap.name(each);
+      if (wanted.contains(name) && Quorum.isLocal(each)) {
+        launches.put(name, LaunchSpec.master(home, home.configuration(), name, each));
+      }
+    }
     for (String each : chunkservers.names()) {
       if (wanted.contains(each)) {
         chunkservers.checkStoreKind(each);
+        launches.put(each, chunkservers.launch(each));
+      }
+    }
+    List<LaunchSpec> gateways = new ArrayList<>();
+    for (String each : home.gateways()) {
+      if (selected.isEmpty() ? daemons.isRunning(each) : selected.contains(each)) {
+        gateways.add(
+            LaunchSpec.gateway(home, each, HostPort.parse(home.address(each).orElseThrow())));
       }
     }
     requireWindow(
@@ -105,24 +123,22 @@ public final class RollingRestartCommand implements Callable<Integer> {
     StopWait gate = new StopWait(masters, changes, options::say);
     Grid grid = Grid.of("server", "pid", "done");
     for (String each : leaderLast(quorum, changes)) {
-      String name = Bootstrap.name(each);
-      if (wanted.contains(name)) {
-        gate.awaitMaster(name, READY_TIMEOUT);
+      LaunchSpec launch = launches.get(Bootstrap.name(each));
+      if (launch != null) {
+        gate.awaitMaster(launch.name(), READY_TIMEOUT);
         transferLeadership(changes, each, options::say);
-        restart(home, LaunchSpec.master(home, home.configuration(), name, each), grid);
+        restart(home, launch, grid);
       }
     }
     for (String each : chunkservers.names()) {
-      if (wanted.contains(each)) {
+      LaunchSpec launch = launches.get(each);
+      if (launch != null) {
         gate.awaitChunkserver(each, chunkservers.address(each), REPLICATION_TIMEOUT);
-        restartChunkserver(home, quorum, chunkservers.launch(each), grid);
+        restartChunkserver(home, quorum, launch, grid);
       }
     }
-    for (String each : home.gateways()) {
-      if (selected.isEmpty() ? daemons.isRunning(each) : selected.contains(each)) {
-        HostPort address = HostPort.parse(home.address(each).orElseThrow());
-        restart(home, LaunchSpec.gateway(home, each, address), grid);
-      }
+    for (LaunchSpec each : gateways) {
+      restart(home, each, grid);
     }
     options.output().print(grid);
     return ExitCode.OK.number();

@@ -49,7 +49,8 @@ final class Rules {
     Rule path = Rule.path();
     Rule count = Rule.number(1, Integer.MAX_VALUE);
     Rule mebibyteOrMore = Rule.size(1 << 20, Long.MAX_VALUE);
-    add(rules, "oncefs.", Rule.text(), "admin-token");
+    add(rules, "oncefs.", Rule.text(), "admin-token", "admin-hosts");
+    add(rules, "oncefs.", Rule.flag(), "plaintext");
     add(rules, "oncefs.", path, "log.file");
 
     String chunkserver = "oncefs.chunkserver.";

@@ -10,6 +10,7 @@ import io.oncefs.chunk.StoreKind;
 import io.oncefs.client.ClientEvents;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.HostPort;
 import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.TlsSettings;
@@ -19,26 +20,34 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.ops.http.BuildVersion;
 import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The effective configuration. */
 public final class Settings {
   static final String MASTERS = FileConfig.MASTERS;
   static final String CLUSTER = FileConfig.CLUSTER;
+
+  /** The key that asks for plaintext beyond loopback. */
+  public static final String PLAINTEXT = "oncefs.plaintext";
 
   private final Config config;
   private final List<Finding> findings;
@@ -127,6 +136,49 @@ public final class Settings {
   /** Returns the token that authorizes changes over the admin HTTP port; empty if none is set. */
   public String adminToken() throws CommandFailure {
     return text("oncefs.admin-token");
+  }
+
+  /** Returns the further names under which a server's admin port answers. */
+  public List<String> adminHosts() throws CommandFailure {
+    return Stream.of(text("oncefs.admin-hosts").split("[,\\s]+", -1))
+        .filter(each -> !each.isEmpty())
+        .toList();
+  }
+
+  /** Returns whether servers without certificates may listen beyond loopback. */
+  public boolean allowsPlaintext() throws CommandFailure {
+    return read(() -> config.getBoolean(PLAINTEXT));
+  }
+
+  /**
+   * Fails if a server would listen beyond loopback without TLS, and nobody has asked for that.
+   *
+   * @param kind {@code master}, {@code chunkserver} or {@code gateway}
+   * @param address the server's host:port
+   */
+  public void requireProtection(String kind, String address) throws CommandFailure {
+    String bind = text("oncefs." + kind + ".bind");
+    String host = bind.isEmpty() ? Quorum.host(address) : HostPort.parseHost(bind);
+    if (tls().directory() == null && !allowsPlaintext() && isBeyondLoopback(host)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          String.format(
+              Locale.ROOT,
+              "the %s would listen on %s without TLS, so everybody who reaches it could read,"
+                  + " change and delete everything",
+              kind,
+              host),
+          "set up TLS, see oncefs pki --help; or accept this with `oncefs.plaintext = true` in the"
+              + " configuration, or with ONCEFS_PLAINTEXT=true");
+    }
+  }
+
+  private static boolean isBeyondLoopback(String host) {
+    try {
+      return !InetAddress.getByName(host).isLoopbackAddress();
+    } catch (UnknownHostException unresolved) {
+      return true;
+    }
   }
 
   /**

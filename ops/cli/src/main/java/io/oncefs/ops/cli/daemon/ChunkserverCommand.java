@@ -59,6 +59,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
     CountDownLatch cleanedUp = new CountDownLatch(1);
     CompletableFuture<String> rejection = new CompletableFuture<>();
     List<ChunkConfig> disks = settings.disks();
+    settings.requireProtection("chunkserver", disks.get(0).node().address());
     ProcessShares.divide(settings.daemon(), disks.size());
     List<String> masters = disks.get(0).node().masters();
     if (formatEmpty) {
@@ -66,8 +67,9 @@ public final class ChunkserverCommand implements Callable<Integer> {
     }
     AdminGuard guard =
         new AdminGuard(
-            settings.adminToken(),
-            caller -> masters.stream().anyMatch(each -> Quorum.resolvesTo(each, caller)));
+                settings.adminToken(),
+                caller -> masters.stream().anyMatch(each -> Quorum.resolvesTo(each, caller)))
+            .answeringTo(settings.adminHosts());
     try (RunningChunkserver server =
         RunningChunkserver.start(
             disks,

@@ -50,13 +50,16 @@ public final class GatewayCommand implements Callable<Integer> {
             .orElseThrow(() ->
                 new CommandFailure(
                     ExitCode.FAILED, "lib/gateway is missing: unpack the distribution again"));
+    settings.requireProtection("gateway", settings.gateway().address().toString());
     settings.startLogging();
     settings.useClientSettings();
     List<String> masterAddresses = MasterList.parse(settings.masters());
     AdminGuard guard =
         new AdminGuard(
-            settings.adminToken(),
-            caller -> masterAddresses.stream().anyMatch(each -> Quorum.resolvesTo(each, caller)));
+                settings.adminToken(),
+                caller ->
+                    masterAddresses.stream().anyMatch(each -> Quorum.resolvesTo(each, caller)))
+            .answeringTo(settings.adminHosts());
     CountDownLatch cleanedUp = new CountDownLatch(1);
     try (Gateway gateway = provider.start(settings.gateway(), settings.render(), guard)) {
       options.say(

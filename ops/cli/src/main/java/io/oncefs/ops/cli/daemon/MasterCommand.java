@@ -42,6 +42,7 @@ public final class MasterCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Settings settings = configuration.load(Section.MASTER);
+    settings.requireProtection("master", settings.master().address());
     settings.startLogging();
     ProcessShares.divide(settings.daemon(), 1);
     masters = settings.master().masters();
@@ -52,7 +53,7 @@ public final class MasterCommand implements Callable<Integer> {
             settings.daemon().archive().forMaster(settings.master().cluster()),
             settings.render(),
             this::currentMasters,
-            guard(settings.adminToken()),
+            guard(settings.adminToken()).answeringTo(settings.adminHosts()),
             BrowsePages::addTo,
             new HaltOnFault())) {
       options.say(

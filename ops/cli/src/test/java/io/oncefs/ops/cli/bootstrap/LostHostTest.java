@@ -68,7 +68,8 @@ class LostHostTest {
   void recoversTheClusterIdFromARunningMaster() throws Exception {
     try (MasterProbe masters = new MasterProbe(Credentials.PLAINTEXT);
         FakeRemoteMaster running = new FakeRemoteMaster(other, RUNNING)) {
-      BootstrapRequest request = new BootstrapRequest("logs", List.of(lost, running.address()));
+      BootstrapRequest request =
+          new BootstrapRequest("logs", List.of(lost, running.address()), false);
       assertSuggestsReplacement(
           request, local(), EarlierQuorum.find(home(), request, masters).orElseThrow());
     }
@@ -76,7 +77,7 @@ class LostHostTest {
 
   /** The other master starts to answer only after the first check. */
   private void assertDetectsTheRunningQuorum(List<String> addresses) throws Exception {
-    BootstrapRequest request = new BootstrapRequest("logs", addresses);
+    BootstrapRequest request = new BootstrapRequest("logs", addresses, false);
     LocalMasters local = local();
     try (MasterProbe masters = new MasterProbe(Credentials.PLAINTEXT)) {
       assertEquals(Optional.empty(), EarlierQuorum.find(home(), request, masters));

@@ -28,7 +28,7 @@ class RendezvousTest {
   private static final ClusterId CHOSEN = new ClusterId(new Id128(1, 2));
   private static final ClusterId OTHER = new ClusterId(new Id128(3, 4));
 
-  private BootstrapRequest request = new BootstrapRequest("logs", List.of());
+  private BootstrapRequest request = new BootstrapRequest("logs", List.of(), false);
   private String one = "";
   private String two = "";
 
@@ -37,7 +37,7 @@ class RendezvousTest {
     Ports ports = new Ports();
     one = "127.0.0.1:" + ports.freeRange(3);
     two = "127.0.0.1:" + ports.freeRange(3);
-    request = new BootstrapRequest("logs", List.of(one, two));
+    request = new BootstrapRequest("logs", List.of(one, two), false);
   }
 
   @Test
@@ -77,7 +77,7 @@ class RendezvousTest {
   void ignoresAHostWithOtherArguments() throws Exception {
     try (MasterProbe masters = new MasterProbe(Credentials.PLAINTEXT);
         Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters)) {
-      BootstrapRequest other = new BootstrapRequest("events", request.masters());
+      BootstrapRequest other = new BootstrapRequest("events", request.masters(), false);
       assertEquals(Optional.empty(), Rendezvous.chosen(other, List.of(one), masters.credentials()));
       assertFalse(first.hasConflict());
     }

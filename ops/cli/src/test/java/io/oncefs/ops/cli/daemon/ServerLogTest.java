@@ -14,6 +14,10 @@ import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.daemon.ChunkStores;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +47,7 @@ class ServerLogTest {
             "-Doncefs.log.file=" + log,
             "-Doncefs.log.format=JSON",
             "-Doncefs.log.level=error",
+            "-Doncefs.admin-hosts=one.example, two.example",
             "-Doncefs.admin-token=secret");
     try (ServerProcess server =
         new ServerProcess(
@@ -54,6 +59,8 @@ class ServerLogTest {
           .atMost(Duration.ofMinutes(1))
           .until(() ->
               CommandResult.run("log-level", http, "-o", "plain").out().contains("ROOT\terror"));
+      assertEquals("HTTP/1.1 200", answerUnder("two.example", port + 2));
+      assertEquals("HTTP/1.1 403", answerUnder("three.example", port + 2));
       String token = "-Doncefs.admin-token=secret";
       assertEquals(4, CommandResult.run("log-level", http, "root", "debug").exit());
       assertEquals(2, CommandResult.run("log-level", http, "io.oncefs", "loud", token).exit());
@@ -81,5 +88,16 @@ class ServerLogTest {
           entries::toString);
     }
     assertEquals(11, CommandResult.run("log-level", http).exit());
+  }
+
+  private static String answerUnder(String host, int port) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket
+          .getOutputStream()
+          .write(
+              ("GET /version HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+                  .getBytes(StandardCharsets.US_ASCII));
+      return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+    }
   }
 }

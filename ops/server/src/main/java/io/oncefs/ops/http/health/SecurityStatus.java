@@ -59,7 +59,7 @@ public final class SecurityStatus {
   }
 
   /** Returns the warning for plaintext at this address, unless it is loopback. */
-  public static Optional<String> plaintextWarning(String address) {
+  private static Optional<String> plaintextWarning(String address) {
     return isLoopback(address)
         ? Optional.empty()
         : Optional.of(

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.BuildVersion;
 import io.oncefs.ops.http.Route;
@@ -30,6 +31,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -490,6 +492,35 @@ class AdminPagesTest {
       for (Path each : parts.toList()) {
         assertTrue(page.contains(Files.readString(each)), each.toString());
       }
+    }
+  }
+
+  private int statusUnder(String host, String request) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+      String text =
+          request + " HTTP/1.1\r\nHost: " + host + "\r\nAuthorization: Bearer none\r\n\r\n";
+      socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+      return Integer.parseInt(
+          new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII)
+              .substring(9));
+    }
+  }
+
+  @Test
+  void onlyTheProbesAnswerUnderAForeignName() throws IOException {
+    server.close();
+    AdminGuard guard = new AdminGuard("", _ -> false).answeringTo(List.of("Own.example:9640"));
+    server =
+        AdminServer.start("127.0.0.1", 0, AdminPages.of(master), AdminPages.actions(master), guard);
+
+    for (Route each : Route.values()) {
+      boolean probe = List.of(Route.LIVE, Route.READY, Route.IS_LEADER).contains(each);
+      assertEquals(
+          probe, statusUnder("localhost.example.com:80", "GET " + each.path()) != 403, each.path());
+    }
+    assertEquals(403, statusUnder("foreign.example", "POST " + Route.STEP_DOWN.path()));
+    for (String host : List.of("localhost:1", "10.1.2.3", "[::1]:9642", "own.example.:9642")) {
+      assertEquals(200, statusUnder(host, "GET " + Route.VERSION.path()), host);
     }
   }
 }

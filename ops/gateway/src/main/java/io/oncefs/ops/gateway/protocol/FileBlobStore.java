@@ -156,10 +156,19 @@ final class FileBlobStore implements BlobStore {
   @Override
   public ListObjectsV2Response list(ListObjectsV2Request request) {
     String token = request.continuationToken();
+    String startAfter = request.startAfter();
+    if (token == null && startAfter != null) {
+      call(() -> {
+        Listing.checkStartAfter(
+            exchange.caller,
+            bucket(request.bucket()),
+            Objects.requireNonNullElse(request.prefix(), ""),
+            startAfter);
+        return startAfter;
+      });
+    }
     String after =
-        token == null
-            ? request.startAfter()
-            : new String(Base64.getUrlDecoder().decode(token), UTF_8);
+        token == null ? startAfter : new String(Base64.getUrlDecoder().decode(token), UTF_8);
     Listing page =
         page(request.bucket(), request.prefix(), request.delimiter(), after, request.maxKeys());
     String next = page.next();

@@ -54,6 +54,7 @@ public record Listing(
     if (tree != null) {
       return tree.list(delimiter, after, max, clock, cost);
     }
+    SegmentTree.refuseHidden(caller.fs(), bucket.bucket(), prefix);
     Segments view = Segments.at(caller.fs(), bucket.bucket(), prefix);
     Listing segments = view == null ? null : view.list(delimiter, after, max);
     if (segments != null) {
@@ -112,5 +113,11 @@ public record Listing(
   /** Compares keys in the order of a listing. */
   public static int compare(String key, String other) {
     return DirectoryCursor.compare(key, other);
+  }
+
+  /** Fails if a listing that begins after a key of the caller's choice could miss records. */
+  public static void checkStartAfter(
+      Caller caller, ObjectPath bucket, String prefix, String startAfter) throws IOException {
+    SegmentTree.refuseStartAfter(caller.fs(), bucket.bucket(), prefix, startAfter);
   }
 }

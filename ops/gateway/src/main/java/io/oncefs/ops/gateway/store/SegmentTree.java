@@ -5,6 +5,7 @@ import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shows the {@link Segments} of all files below a directory, as {@code
  * DIRECTORY/.segments/PATH/SEGMENT}. The view exists only while the directory has no real entry
- * named {@code .segments}.
+ * named {@code .segments}. A listing fails if such an entry would hide other entries.
  *
  * <p>A listing fails at a file or directory that the caller may not read, so that no query leaves a
  * log out unnoticed.
@@ -72,6 +73,52 @@ final class SegmentTree {
       }
     }
     return null;
+  }
+
+  /**
+   * Fails if a prefix leads into a real entry that has taken the place of a view with logs in it.
+   */
+  static void refuseHidden(OnceFs fs, String bucket, String prefix) throws IOException {
+    Matcher found = VIEW.matcher(prefix);
+    if (!found.find()
+        || !ObjectPath.isKey(prefix.substring(0, found.end()))
+        || ObjectPath.isAmongCursors(prefix.substring(0, found.end()))) {
+      return;
+    }
+    ObjectPath top = new ObjectPath(bucket, prefix.substring(0, found.start()));
+    FileInfo directory = stat(fs, top);
+    if (directory != null
+        && directory.directory()
+        && fs.list(top.path(), "", 2).size() > 1
+        && stat(fs, new ObjectPath(bucket, prefix.substring(0, found.end()))) != null) {
+      throw new S3Error(
+          Code.InvalidRequest,
+          "This directory has an entry named .segments, which hides the segments of its logs."
+              + " Rename or delete that entry.");
+    }
+  }
+
+  /**
+   * Fails if a listing of several logs is to start after a segment. The logs before that key may
+   * have grown since, and a loader would never see their new records.
+   */
+  static void refuseStartAfter(OnceFs fs, String bucket, String prefix, String startAfter)
+      throws IOException {
+    if (SegmentName.parse(startAfter.substring(startAfter.lastIndexOf('/') + 1)) == null) {
+      return;
+    }
+    SegmentTree tree = at(fs, bucket, prefix);
+    String relative = tree == null ? "" : tree.rest.substring(0, tree.rest.lastIndexOf('/') + 1);
+    if (tree == null || (!relative.isEmpty() && !ObjectPath.isKey(relative))) {
+      return;
+    }
+    FileInfo listed = stat(fs, tree.realKey(relative));
+    if (listed != null && listed.directory()) {
+      throw new S3Error(
+          Code.InvalidArgument,
+          "StartAfter would skip the new records of every log before that key. Keep one key for"
+              + " each log, and list that log's prefix.");
+    }
   }
 
   /** Returns the segments of a file, if a key has the form of one of them in a view. */

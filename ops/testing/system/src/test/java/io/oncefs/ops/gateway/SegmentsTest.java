@@ -193,9 +193,14 @@ class SegmentsTest {
     String name = write("named", "one").get(0).substring("named/".length());
     for (String directory : List.of("", "real/")) {
       put(directory + name, "ordinary");
-      assertEquals(List.of(directory + name), list(directory + ".segments/"));
       assertEquals("ordinary", get(directory + name));
-      assertEquals(List.of("ordinary"), contents(directory + name));
+      if (directory.isEmpty()) {
+        // It would hide the bucket's logs.
+        assertEquals("InvalidRequest", errorOf(() -> list(".segments/")));
+      } else {
+        assertEquals(List.of(directory + name), list(directory + ".segments/"));
+        assertEquals(List.of("ordinary"), contents(directory + name));
+      }
       s3.deleteObject(it -> it.bucket(BUCKET).key(directory + name));
       assertEquals("NoSuchKey", errorOf(() -> get(directory + name)));
       assertEquals(List.of(), list(directory + name));

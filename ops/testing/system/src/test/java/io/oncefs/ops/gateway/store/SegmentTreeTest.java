@@ -146,12 +146,24 @@ class SegmentTreeTest {
   }
 
   @Test
-  void aRealDirectoryKeepsItsMeaning() throws IOException {
+  void aRealDirectoryFailsTheListingIfItHidesLogs() throws IOException {
     fs.append("/bucket/real/app", new byte[1]);
     assertEquals(1, listed("real/.segments/app/", "", "", 10).size());
     Segments.refuseChange(fs, BUCKET.object("real/.segments/notes"));
     fs.create("/bucket/real/.segments/notes");
+
+    assertThrows(S3Error.class, () -> listed("real/.segments/", "", "", 10));
+    assertThrows(S3Error.class, () -> listed("real/.segments/app/", "", "", 10));
+    fs.delete("/bucket/real/app", false);
     assertEquals(List.of("real/.segments/notes"), listed("real/.segments/", "", "", 10));
+  }
+
+  @Test
+  void onlyTheListingOfOneLogMayStartAfterASegment() throws IOException {
+    String key = MODEL.lastKey();
+
+    assertThrows(S3Error.class, () -> Listing.checkStartAfter(caller, BUCKET, VIEW, key));
+    Listing.checkStartAfter(caller, BUCKET, key.substring(0, key.lastIndexOf('/') + 1), key);
   }
 
   @Test

@@ -43,7 +43,7 @@ write_locks_and_logs() {
   oncefs lock fix /audit --yes
   oncefs lock set /audit --min-age 60y
   ingest /audit/log 1 1000
-  oncefs retention set /audit --max-age 1s
+  expire /audit --max-age 1s
   write_halves sealed
   oncefs finish /times/sealed
   # After a clean restart, all of that is in the master's tables. The rest is only in its log.

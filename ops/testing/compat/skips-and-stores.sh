@@ -40,7 +40,7 @@ empty_logs() {
   consume_all "$1"
   ingest "$1/first/app.log" 1 10
   ingest "$1/second/app.log" 1 10
-  oncefs retention set "$1" --max-age 1s --delete-emptied
+  expire "$1" --max-age 1s --delete-emptied
   await is_deleted "$1/first"
   await is_emptied "$1/second/app.log"
 }
@@ -64,13 +64,13 @@ write_skips_and_stores() {
   # This retention deletes no files. The finished one hands over its writers, and frees its last chunk.
   for each in finished open; do ingest "/kept/$each.log" 1 10; done
   oncefs finish /kept/finished.log
-  oncefs retention set /kept --max-age 1s
+  expire /kept --max-age 1s
   for each in finished open; do await is_emptied "/kept/$each.log"; done
   # Only the pause keeps the retention from removing these lines.
   ingest /unlocked/log 1 10
   oncefs finish /unlocked/log
   oncefs lock set /unlocked --min-age 50y
-  oncefs retention set /unlocked --max-age 1s
+  expire /unlocked --max-age 1s
   oncefs lock lift /unlocked --yes
   # After a clean restart, all of that is in the master's tables. The rest is only in its log.
   stop --dir "$sqlite"

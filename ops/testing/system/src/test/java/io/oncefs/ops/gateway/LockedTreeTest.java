@@ -161,7 +161,8 @@ class LockedTreeTest {
     fs.finish(log);
     assertFalse(exits(0, "retention set /weak --max-age 1ms").err().contains("permanently"));
 
-    for (String each : List.of("lock lift /weak", "lock set /weak --min-age 1ms --yes")) {
+    assertTrue(exits(2, "lock lift /weak").err().contains("--yes"));
+    for (String each : List.of("lock lift /weak --yes", "lock set /weak --min-age 1ms --yes")) {
       String said = exits(0, each).err();
       assertTrue(said.contains("permanently remove about 4 bytes of 1 file after"), said);
       assertTrue(said.contains("to undo this: oncefs lock set /weak --min-age 1y"), said);
@@ -185,7 +186,9 @@ class LockedTreeTest {
     assertEquals(
         "/short: maximum age 6 minutes",
         exits(0, "retention set /short --max-age 6m").err().strip());
-    String said = exits(0, "retention set /short --max-age 1ms").err();
+    assertTrue(exits(2, "retention set /short --max-age 1ms").err().contains("--yes"));
+    assertEquals(Duration.ofMinutes(6), fs.retention("/short").orElseThrow().retention().maxAge());
+    String said = exits(0, "retention set /short --max-age 1ms --yes").err();
     assertTrue(said.contains("permanently removes about 8 bytes of 2 files now"), said);
   }
 

@@ -4,17 +4,14 @@ import io.oncefs.client.LockInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.common.Durations;
-import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.CommandFailure;
-import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
-import java.io.Console;
 import java.util.Optional;
 
 /**
  * Changes a lock. If that weakens it, the user learns what will expire and how to undo the change.
- * Only a user at a terminal is asked first, so that scripts keep working.
+ * The user must confirm that first.
  *
  * @param next the lock that the directory will have
  */
@@ -31,12 +28,12 @@ record LockChange(OnceFs fs, OutputOptions options, LockInfo old, LockInfo next)
   void make(boolean confirmed, Step change, Step report) throws CommandFailure, OnceFsException {
     Optional<String> warning = weakens() ? warning() : Optional.empty();
     if (warning.isPresent() && !confirmed) {
-      ask(warning.get());
+      Confirmation.require("the lock", warning.get());
     }
     change.run();
     report.run();
     if (warning.isPresent()) {
-      options.say("warning: " + warning.get());
+      options.say(warning.get());
     }
     if (weakens()) {
       options.say("to undo this: " + undo());
@@ -59,18 +56,6 @@ record LockChange(OnceFs fs, OutputOptions options, LockInfo old, LockInfo next)
                 + ", a retention will permanently remove "
                 + due
                 + " after oncefs.master.lock-grace, which is an hour by default");
-  }
-
-  @SuppressWarnings("SystemConsoleNull") // Since Java 25, it can be null again.
-  private static void ask(String warning) throws CommandFailure {
-    Console console = System.console();
-    if (console == null || !console.isTerminal()) {
-      return;
-    }
-    String answer = console.readLine("%s%nType yes to continue: ", Printable.of(warning));
-    if (answer == null || !answer.strip().equalsIgnoreCase("yes")) {
-      throw new CommandFailure(ExitCode.USAGE, "the lock was not changed");
-    }
   }
 
   private String undo() {

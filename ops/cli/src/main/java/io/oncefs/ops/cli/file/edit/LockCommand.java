@@ -4,6 +4,7 @@ import io.oncefs.client.LockInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Retention;
+import io.oncefs.client.RetentionInfo;
 import io.oncefs.common.Durations;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,12 +57,17 @@ public final class LockCommand {
           boolean thenDelete,
       @Option(
               names = {"-y", "--yes"},
-              description = "Do not ask for confirmation if bytes will expire.")
+              description =
+                  "Confirm that bytes may expire. Without a terminal, that needs this option.")
           boolean yes)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       LockInfo old = ownLock(fs.locks().protecting(path), path);
-      new LockChange(fs, options, old, new LockInfo(path, age, old.fixedAge(), old.hold()))
+      LockInfo next = new LockInfo(path, age, old.fixedAge(), old.hold());
+      if (thenDelete && !yes) {
+        confirmDeletion(fs, next);
+      }
+      new LockChange(fs, options, old, next)
           .make(yes, () -> fs.locks().set(path, age), () -> report(fs, options, path));
       if (thenDelete) {
         return new RetentionCommand().expireAfter(cluster, options, path, age);
@@ -139,7 +146,8 @@ public final class LockCommand {
           String path,
       @Option(
               names = {"-y", "--yes"},
-              description = "Do not ask for confirmation if bytes will expire.")
+              description =
+                  "Confirm that bytes may expire. Without a terminal, that needs this option.")
           boolean yes)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
@@ -177,7 +185,8 @@ public final class LockCommand {
           String path,
       @Option(
               names = {"-y", "--yes"},
-              description = "Do not ask for confirmation if bytes will expire.")
+              description =
+                  "Confirm that bytes may expire. Without a terminal, that needs this option.")
           boolean yes)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
@@ -241,5 +250,21 @@ public final class LockCommand {
         .filter(each -> !each.path().equals(path))
         .forEach(each ->
             options.say("the lock of " + each.path() + " still applies: " + each.describe()));
+  }
+
+  /** Asks before the lock is changed, so that a refusal leaves nothing half done. */
+  private static void confirmDeletion(OnceFs fs, LockInfo lock)
+      throws CommandFailure, OnceFsException {
+    Retention wanted = new Retention(lock.minAge(), 0, true);
+    Retention old =
+        fs.retention(lock.path()).map(RetentionInfo::retention).orElse(Retention.FOREVER);
+    Optional<String> due =
+        wanted.keepsAtLeast(old)
+            ? Optional.empty()
+            : new DueBytes(fs, lock.path()).with(lock).with(wanted).describe();
+    if (due.isPresent()) {
+      Confirmation.require(
+          "the lock", "its retention would permanently remove " + due.get() + " now");
+    }
   }
 }

@@ -63,7 +63,8 @@ public final class RetentionCommand {
               names = "--delete-emptied",
               description =
                   "Move a file to the trash when all its bytes have expired, and also the"
-                      + " directories that this empties. The file then forgets its writers.")
+                      + " directories that this empties. The file then forgets its writers, so one"
+                      + " that returns later can store its expired records again.")
           boolean deleteEmptied,
       @Option(
               names = "--forever",
@@ -72,7 +73,13 @@ public final class RetentionCommand {
       @Option(
               names = "--merge",
               description = "Keep the current value of each setting that is not given.")
-          boolean merge)
+          boolean merge,
+      @Option(
+              names = {"-y", "--yes"},
+              description =
+                  "Confirm that stored bytes may expire at once. Without a terminal, that needs"
+                      + " this option.")
+          boolean yes)
       throws CommandFailure, OnceFsException {
     if (forever == (age != null || bytes != null || deleteEmptied)) {
       throw new CommandFailure(
@@ -100,9 +107,12 @@ public final class RetentionCommand {
               bytes == null ? base.maxBytes() : bytes,
               deleteEmptied || base.deletesEmptied());
       Optional<String> due = forever ? Optional.empty() : dueBytes(fs, path, wanted);
+      if (due.isPresent() && !yes && !wanted.keepsAtLeast(old)) {
+        Confirmation.require("the retention", "it would permanently remove " + due.get() + " now");
+      }
       fs.setRetention(path, wanted);
       options.say(path + ": " + describe(wanted));
-      due.ifPresent(each -> options.say("warning: this permanently removes " + each + " now"));
+      due.ifPresent(each -> options.say("this permanently removes " + each + " now"));
       for (LockInfo each : forever ? List.<LockInfo>of() : fs.locks().protecting(path)) {
         if (each.hold() || wanted.maxBytes() > 0 || wanted.maxAge().compareTo(each.minAge()) < 0) {
           options.say(
@@ -126,7 +136,7 @@ public final class RetentionCommand {
     return 0;
   }
 
-  /** Acts like {@code retention set PATH --max-age AGE --delete-emptied}. */
+  /** Acts like {@code retention set PATH --max-age AGE --delete-emptied --yes}. */
   int expireAfter(ClusterOptions cluster, OutputOptions options, String path, Duration age)
       throws CommandFailure, OnceFsException {
     return set(
@@ -137,7 +147,8 @@ public final class RetentionCommand {
         null,
         /* deleteEmptied= */ true,
         /* forever= */ false,
-        /* merge= */ false);
+        /* merge= */ false,
+        /* yes= */ true);
   }
 
   private static Optional<String> dueBytes(OnceFs fs, String path, Retention wanted)

@@ -327,6 +327,11 @@ public final class Appender implements AutoCloseable {
     endUse.set(release);
   }
 
+  /** Returns the {@linkplain FileInfo#id id} of its file, which it follows through renames. */
+  public long fileId() {
+    return file.value();
+  }
+
   FileId file() {
     return file;
   }

@@ -1,11 +1,16 @@
 package io.oncefs.client;
 
 import io.oncefs.common.Checks;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.security.Permission;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +29,7 @@ public final class FileBuilder {
   private NewFileSpec.@Nullable ContentAttribute contentAttribute;
   private @Nullable String temporaryPath;
   private @Nullable Integer mode;
+  private int umask;
   private @Nullable Long maxUnacked;
 
   FileBuilder(FileCreator creator, FileUploader uploader, String path) {
@@ -93,6 +99,20 @@ public final class FileBuilder {
   }
 
   /**
+   * Sets permissions of the group and of others that the file must not have, such as {@code 077}.
+   * They are removed from the default mode, from that of a replaced file, and from {@link #mode}.
+   * The default is 0.
+   *
+   * @throws IllegalArgumentException unless it is between 0 and {@code 077}
+   */
+  public FileBuilder umask(int umask) {
+    Checks.argument(
+        umask >= 0 && umask <= Permission.UMASK_MAX, "a umask is between 0 and 077 (octal)");
+    this.umask = umask;
+    return this;
+  }
+
+  /**
    * Sets how many bytes of a {@link #put} may be unacknowledged, as {@link
    * AppenderBuilder#maxUnacked} does. The default is the client's.
    *
@@ -120,9 +140,12 @@ public final class FileBuilder {
    * @throws NotFound if the parent directory does not exist and is not to be created
    */
   public FileInfo create() throws OnceFsException {
-    return mode == null
-        ? creator.file(path, settings, parents, attributes)
-        : creator.file(path, settings, parents, attributes, mode);
+    return creator.file(
+        path,
+        settings,
+        parents,
+        attributes,
+        Objects.requireNonNullElse(mode, FileCreator.NEW_FILE_MODE) & ~umask);
   }
 
   /**
@@ -152,6 +175,11 @@ public final class FileBuilder {
     return uploader.upload(spec());
   }
 
+  @Nullable Function<RequestId, MasterRequest.Change> smallRequest(NewFileSpec file, Slice content)
+      throws OnceFsException {
+    return uploader.smallRequest(file, content, null);
+  }
+
   NewFileSpec spec() {
     return new NewFileSpec(
         path,
@@ -162,6 +190,7 @@ public final class FileBuilder {
         overwrite,
         temporaryPath,
         mode,
+        umask,
         maxUnacked,
         endsRecord);
   }

@@ -3,6 +3,9 @@ package io.oncefs.client;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.file.FileStatus.Access;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,13 +16,19 @@ final class FileCopier {
 
   private static final int PRIVATE_DIRECTORY = 0b111_000_000;
 
+  private final NamespaceClient namespace;
   private final FileCreator creator;
   private final SecurityClient security;
   private final FileEditor editor;
   private final TemporaryFiles temporaries;
 
   FileCopier(
-      FileCreator creator, SecurityClient security, FileEditor editor, TemporaryFiles temporaries) {
+      NamespaceClient namespace,
+      FileCreator creator,
+      SecurityClient security,
+      FileEditor editor,
+      TemporaryFiles temporaries) {
+    this.namespace = namespace;
     this.creator = creator;
     this.security = security;
     this.editor = editor;
@@ -27,10 +36,20 @@ final class FileCopier {
   }
 
   /**
-   * The masters give a clone the mode of its source and the group of its directory. If that would
-   * grant too much, the clone is made in a private directory and corrected there.
+   * Clones a file. The clone of a snapshot is finished if the masters cannot give it its writers.
    */
   FileInfo cloneFile(String from, String to, int modeMask) throws OnceFsException {
+    boolean losesWriters =
+        !security.supports(FeatureLevel.V12) && namespace.status(from).access() == Access.SNAPSHOT;
+    FileInfo clone = cloneWithinLimit(from, to, modeMask);
+    return losesWriters ? editor.concat(to, List.of(), true) : clone;
+  }
+
+  /**
+   * The masters give a clone the group of its directory. If the mode of its source would then grant
+   * too much, the clone is made in a private directory and corrected there.
+   */
+  private FileInfo cloneWithinLimit(String from, String to, int modeMask) throws OnceFsException {
     SecurityClient.requireMode(modeMask);
     String directory = TextChecks.path(to).substring(0, Math.max(1, to.lastIndexOf('/')));
     FilePermissions source = security.find(from);
@@ -38,7 +57,8 @@ final class FileCopier {
     if (source == null || parent == null) {
       return cloneAsIs(from, to);
     }
-    FilePermissions wanted = new FilePermissions("", source.group(), source.mode() & modeMask);
+    int allowed = security.limitOfCopy(from, to).mode();
+    FilePermissions wanted = new FilePermissions("", source.group(), allowed & modeMask);
     if (parent.withMode(source.mode()).limitedBy(wanted).mode() == source.mode()
         && wanted.mode() == source.mode()) {
       return cloneAsIs(from, to);

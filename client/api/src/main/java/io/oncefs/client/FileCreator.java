@@ -11,6 +11,8 @@ import java.util.Map;
 
 /** Creates empty files and directories. None is ever seen at its path without its mode. */
 final class FileCreator {
+  static final int NEW_FILE_MODE = Permission.ofNew("", "", false).mode();
+
   private final NamespaceClient namespace;
   private final FileEditor editor;
 

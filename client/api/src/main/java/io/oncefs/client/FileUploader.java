@@ -11,6 +11,7 @@ import io.oncefs.protocol.FileChange.ReplaceIf;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties;
 import io.oncefs.protocol.file.FileProperties.Attribute;
@@ -37,7 +38,6 @@ final class FileUploader {
   private static final int SEALS_MAX = 3;
 
   private static final int COPY_BYTES = 16 << 10;
-  private static final int NEW_FILE_MODE = 0b110_100_100;
 
   /**
    * A temporary file.
@@ -100,9 +100,11 @@ final class FileUploader {
   }
 
   /** Returns the request that publishes a file with its content, or null if there can be none. */
-  static @Nullable Function<RequestId, MasterRequest.Change> smallRequest(
+  @Nullable Function<RequestId, MasterRequest.Change> smallRequest(
       NewFileSpec file, Slice content, @Nullable Condition condition) throws OnceFsException {
-    if (file.mode() != null || content.length() > Limits.SMALL_FILE_BYTES_MAX) {
+    if (file.mode() != null
+        || content.length() > Limits.SMALL_FILE_BYTES_MAX
+        || (file.umask() != 0 && !security.supports(FeatureLevel.V12))) {
       return null;
     }
     List<Attribute> given = PropertyClient.checked(file.attributes());
@@ -121,7 +123,8 @@ final class FileUploader {
             file.overwrite(),
             condition,
             content,
-            content.crc32c());
+            content.crc32c(),
+            file.umask());
   }
 
   Temporary createTemporary(NewFileSpec file, String path) throws OnceFsException {
@@ -132,7 +135,8 @@ final class FileUploader {
             path,
             file.settings(),
             file.parents() || !isBeside(path, file),
-            replaced == null ? file.attributes() : Map.of());
+            replaced == null ? file.attributes() : Map.of(),
+            FileCreator.NEW_FILE_MODE & ~file.umask());
     return new Temporary(path, new FileId(created.id()), replaced);
   }
 
@@ -233,16 +237,15 @@ final class FileUploader {
       }
       FilePermissions above = wanted == null ? security.find(directory) : null;
       if (above != null) {
-        wanted = new FilePermissions("", above.group(), NEW_FILE_MODE);
+        wanted = new FilePermissions("", above.group(), FileCreator.NEW_FILE_MODE);
       }
     }
     Integer mode = file.mode();
     if (wanted != null) {
       security.approximate(
-          temporary.path(),
-          mode == null ? wanted : new FilePermissions(wanted.owner(), wanted.group(), mode));
+          temporary.path(), wanted.withMode((mode == null ? wanted.mode() : mode) & ~file.umask()));
     } else if (mode != null) {
-      security.setMode(temporary.path(), mode);
+      security.setMode(temporary.path(), mode & ~file.umask());
     }
     return editor.change(
         request ->

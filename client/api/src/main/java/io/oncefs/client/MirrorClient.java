@@ -18,6 +18,13 @@ import java.util.Optional;
 
 /** Starts, lists and promotes the mirrors into a cluster. */
 final class MirrorClient {
+  private static final long SOURCE_SILENCE_MILLIS = 5_000;
+
+  /** A heartbeat that is delayed makes its mirror look more current than it is. */
+  private static final long HEARTBEAT_DELAY_MILLIS = 500;
+
+  private static final long POLL_NANOS = 200_000_000;
+
   private final Host host;
   private final ClusterSession session;
 
@@ -93,19 +100,51 @@ final class MirrorClient {
         status.details().warning());
   }
 
-  void promote(String path, boolean force) throws OnceFsException {
+  void promote(String path, boolean force, boolean writersStopped) throws OnceFsException {
     String checked = TextChecks.path(path);
     boolean running =
         statuses(checked).stream()
             .anyMatch(each ->
                 each.phase() != MirrorStatus.Phase.PROMOTED && !each.details().stage().isSource());
     if (running && !force) {
+      if (!writersStopped) {
+        refuseLiveSource(checked);
+      }
       refuseUncopiedNames(checked);
     }
     ExceptionMapper.await(
         session.change(
             id -> new MirrorChange(id, checked, 0, List.of(new MirrorStep.Promote(force))),
             MasterReply.Status.class));
+  }
+
+  /** Watches a mirror until it has heard from its source again, or has not for a few seconds. */
+  private void refuseLiveSource(String path) throws OnceFsException {
+    MirrorStatus first = status(path).orElse(null);
+    for (MirrorStatus mirror = first;
+        first != null && mirror != null;
+        mirror = status(path).orElse(null)) {
+      if (info(mirror).state() != MirrorInfo.State.FOLLOWING
+          || timeOf(mirror) - mirror.currentMillis() >= SOURCE_SILENCE_MILLIS) {
+        return;
+      } else if (mirror.currentMillis() > timeOf(first) + HEARTBEAT_DELAY_MILLIS) {
+        throw new PreconditionFailed(
+            Printable.of(
+                "the source of "
+                    + path
+                    + " is running, so both sites would accept appends; use `oncefs mirror"
+                    + " switchover`, or stop its writers and add --writers-stopped"),
+            -1);
+      }
+      ExceptionMapper.await(session.pause(POLL_NANOS).thenApply(paused -> true));
+    }
+  }
+
+  /** Returns when a status was read, on the clock of its other times. */
+  private long timeOf(MirrorStatus status) {
+    return status.silentMillis() == MirrorStatus.UNKNOWN
+        ? host.clock().wallMillis()
+        : status.heartbeatMillis() + status.silentMillis();
   }
 
   List<String> uncopiedNames(String path) throws OnceFsException {

@@ -136,7 +136,7 @@ public final class NamespaceBatch {
         new Outcome(
             spec.path(),
             copy.length,
-            () -> FileUploader.smallRequest(spec, Slice.of(copy), null),
+            () -> file.smallRequest(spec, Slice.of(copy)),
             () -> file.put(spec, new ByteArrayInputStream(copy))));
   }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param contentAttribute null if there is none
  * @param temporaryPath null for a random name beside the file
  * @param mode null for the default mode, or that of the replaced file
+ * @param umask the permissions that the file must not have
  * @param maxUnacked null for the client's limit
  */
 record NewFileSpec(
@@ -22,6 +23,7 @@ record NewFileSpec(
     boolean overwrite,
     @Nullable String temporaryPath,
     @Nullable Integer mode,
+    int umask,
     @Nullable Long maxUnacked,
     boolean endsRecord) {
   NewFileSpec withOverwrite(boolean replaces) {
@@ -34,6 +36,7 @@ record NewFileSpec(
         replaces,
         temporaryPath,
         mode,
+        umask,
         maxUnacked,
         endsRecord);
   }

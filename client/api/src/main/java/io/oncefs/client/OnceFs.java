@@ -115,7 +115,7 @@ public final class OnceFs implements AutoCloseable {
     TemporaryFiles temporaries = new TemporaryFiles(session, namespace, security, host.entropy());
     this.creator = new FileCreator(namespace, editor);
     this.updater = new AttributeUpdater(properties);
-    this.copier = new FileCopier(creator, security, editor, temporaries);
+    this.copier = new FileCopier(namespace, creator, security, editor, temporaries);
     this.recordEnds = new RecordEndWriter(namespace, properties, updater);
     this.uploader =
         new FileUploader(
@@ -640,12 +640,15 @@ public final class OnceFs implements AutoCloseable {
 
   /**
    * Creates a copy of a file that shares its chunks, so no data is copied. It has the same offsets,
-   * settings and attributes. It has the writers only if the source is in a snapshot. Both files can
-   * be changed independently afterwards.
+   * settings and attributes. Both files can be changed independently afterwards.
+   *
+   * <p>It has the writers only if the source is in a snapshot, and the caller owns it or may write
+   * it. Below feature level 12, the clone of a file in a snapshot has none. It is then {@linkplain
+   * #finish finished}, so that they cannot store their records again.
    *
    * <p>The caller owns the clone, which has the mode of its source and the group of its directory.
-   * If that would give a user more than the source does, it gets the source's group or a narrower
-   * mode instead, in a temporary directory named {@code .put-*}.
+   * If that exceeds {@link #permissionsForCopy}, it gets the source's group or a narrower mode
+   * instead, in a temporary directory named {@code .put-*}.
    *
    * @throws NotFound if {@code from} or the parent of {@code to} does not exist
    * @throws AlreadyExists if {@code to} exists
@@ -893,17 +896,27 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
-   * Ends a mirror for good, and makes its tree writable. The source is not contacted. Promoting it
-   * again does nothing.
+   * Ends a mirror for good, and makes its tree writable. Promoting it again does nothing. The
+   * source is not contacted, but the call waits up to five seconds to see whether the mirror still
+   * hears from it.
    *
-   * @param force whether to promote it although its first copy, or that of a directory that was
-   *     moved into it, is incomplete, or although it has {@link #uncopiedTransactionNames}
+   * @param force whether to promote it although its source is running, although its first copy, or
+   *     that of a directory that was moved into it, is incomplete, or although it has {@link
+   *     #uncopiedTransactionNames}
    * @throws NotFound if the path is not the directory of a mirror
    * @throws PreconditionFailed if the promotion needs {@code force}, and that is not set
    * @throws PermissionDenied if the caller is not an administrator
    */
   public void promoteMirror(String path, boolean force) throws OnceFsException {
-    mirrors.promote(path, force);
+    mirrors.promote(path, force, false);
+  }
+
+  /**
+   * Like {@link #promoteMirror} without force, but also while the source is running. The caller
+   * must have stopped its writers, because the promoted tree lacks whatever they append.
+   */
+  public void promoteMirrorOfStoppedWriters(String path) throws OnceFsException {
+    mirrors.promote(path, false, true);
   }
 
   /**
@@ -1057,6 +1070,34 @@ public final class OnceFs implements AutoCloseable {
    */
   public FilePermissions permissions(String path) throws OnceFsException {
     return security.permissions(path);
+  }
+
+  /**
+   * Returns the widest permissions that a copy of a file or directory may have at another path.
+   * They are the source's, narrowed so that they let in nobody whom the directories above the
+   * source keep out. A directory does not count if the copy lies below one that is as strict.
+   *
+   * @param to the copy's path, which need not exist. Pass {@code /} for a copy outside the cluster.
+   * @throws NotFound if {@code from} does not exist
+   */
+  public FilePermissions permissionsForCopy(String from, String to) throws OnceFsException {
+    return security.limitOfCopy(from, to);
+  }
+
+  /**
+   * Like {@link #permissions}, but for the top of a snapshot it returns those of its original. The
+   * top itself has those of {@link #permissionsForCopy}, and so does the result if the caller may
+   * not read it.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public FilePermissions originalPermissions(String path) throws OnceFsException {
+    FilePermissions own = permissions(path);
+    try {
+      return properties.savedPermissions(path).orElse(own);
+    } catch (PermissionDenied unreadable) {
+      return own;
+    }
   }
 
   /** Returns the permissions of many paths, asking in parallel. Missing paths are left out. */

@@ -197,6 +197,12 @@ final class PropertyClient {
             Optional.ofNullable(saved.policy()).map(PropertyClient::policyOf)));
   }
 
+  Optional<FilePermissions> savedPermissions(String path) throws OnceFsException {
+    return Optional.ofNullable(get(path).saved())
+        .map(FileProperties.Saved::permission)
+        .map(each -> new FilePermissions(each.owner(), each.group(), each.mode()));
+  }
+
   Optional<QuotaInfo> quota(String path) throws OnceFsException {
     FileProperties properties = get(path);
     FileProperties.Quota quota = properties.quota();

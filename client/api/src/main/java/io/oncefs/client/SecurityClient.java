@@ -7,6 +7,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.SecurityChange;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.security.BearerToken;
 import io.oncefs.protocol.security.MappedNames;
 import io.oncefs.protocol.security.Permission;
@@ -32,6 +33,7 @@ final class SecurityClient {
   private final ClusterSession session;
   private final NamespaceClient namespace;
   private final Entropy entropy;
+  private volatile int knownLevel;
 
   SecurityClient(ClusterSession session, NamespaceClient namespace, Entropy entropy) {
     this.session = session;
@@ -42,6 +44,14 @@ final class SecurityClient {
   int featureLevel() throws OnceFsException {
     return ExceptionMapper.await(session.ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class))
         .featureLevel();
+  }
+
+  /** Returns whether the cluster has reached a level. It asks only until that is so. */
+  boolean supports(FeatureLevel level) throws OnceFsException {
+    if (knownLevel < level.number()) {
+      knownLevel = featureLevel();
+    }
+    return knownLevel >= level.number();
   }
 
   Identity whoami() throws OnceFsException {
@@ -57,7 +67,11 @@ final class SecurityClient {
   }
 
   FilePermissions permissions(String path) throws OnceFsException {
-    return ExceptionMapper.await(askPermissions(path));
+    return ExceptionMapper.await(askPermissions(path, ""));
+  }
+
+  FilePermissions limitOfCopy(String from, String to) throws OnceFsException {
+    return ExceptionMapper.await(askPermissions(from, TextChecks.path(to)));
   }
 
   Map<String, FilePermissions> permissions(List<String> paths) throws OnceFsException {
@@ -65,7 +79,7 @@ final class SecurityClient {
     for (int from = 0; from < paths.size(); from += REQUESTS_IN_FLIGHT) {
       Map<String, CompletableFuture<FilePermissions>> asked = new HashMap<>();
       for (String each : paths.subList(from, Math.min(paths.size(), from + REQUESTS_IN_FLIGHT))) {
-        asked.put(each, askPermissions(each));
+        asked.put(each, askPermissions(each, ""));
       }
       for (Map.Entry<String, CompletableFuture<FilePermissions>> each : asked.entrySet()) {
         try {
@@ -78,8 +92,9 @@ final class SecurityClient {
     return found;
   }
 
-  private CompletableFuture<FilePermissions> askPermissions(String path) throws InvalidArgument {
-    MasterRequest request = new MasterRequest.GetPermission(TextChecks.path(path));
+  private CompletableFuture<FilePermissions> askPermissions(String path, String copyTo)
+      throws InvalidArgument {
+    MasterRequest request = new MasterRequest.GetPermission(TextChecks.path(path), copyTo);
     return session
         .ask(request, MasterReply.Permissions.class)
         .thenApply(MasterReply.Permissions::permission)

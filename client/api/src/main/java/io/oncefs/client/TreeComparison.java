@@ -5,6 +5,8 @@ import io.oncefs.client.mirror.MirrorSettings;
 import io.oncefs.common.Durations;
 import io.oncefs.protocol.file.TreeLock;
 import io.oncefs.protocol.mirror.SiteLocalPaths;
+import io.oncefs.protocol.security.CopyLimit;
+import io.oncefs.protocol.security.Permission;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -184,13 +186,17 @@ final class TreeComparison {
   }
 
   /** Returns null if nothing is at the path. */
-  private static @Nullable Entry describe(Site site, String path) throws OnceFsException {
+  private @Nullable Entry describe(Site site, String path) throws OnceFsException {
     OnceFs fs = site.fs();
     try {
       FileInfo info = fs.stat(path);
-      FilePermissions permissions = fs.permissions(path);
+
       // The top directory's copy has the retention and the policy from above it as its own.
       boolean top = path.equals(site.root());
+      Permission permissions = permissionOf(fs, path);
+      if (top && site.equals(sourceSite)) {
+        permissions = expectedTop(permissions);
+      }
       Map<String, String> properties = new LinkedHashMap<>();
       properties.put(
           "type",
@@ -311,5 +317,30 @@ final class TreeComparison {
             .anyMatch(each ->
                 each.path().equals(settings.target()) && each.state() == MirrorInfo.State.FOLLOWING)
         && source.stat(one.id()).revisions().at(offset + 1) != other.revisions().at(offset + 1);
+  }
+
+  /**
+   * Either top may be a narrowed copy of the other, depending on which site was the source first.
+   */
+  private Permission expectedTop(Permission top) throws OnceFsException {
+    List<Permission> aboveSource = above(source, settings.source());
+    List<Permission> aboveTarget = above(target, settings.target());
+    Permission copy = permissionOf(target, settings.target());
+    return !copy.equals(top) && CopyLimit.of(copy, aboveTarget, aboveSource, "").equals(top)
+        ? copy
+        : CopyLimit.of(top, aboveSource, aboveTarget, "");
+  }
+
+  private static Permission permissionOf(OnceFs fs, String path) throws OnceFsException {
+    FilePermissions found = fs.permissions(path);
+    return new Permission(found.owner(), found.group(), found.mode());
+  }
+
+  private static List<Permission> above(OnceFs fs, String path) throws OnceFsException {
+    List<Permission> directories = new ArrayList<>();
+    for (String each : CopyLimit.directoriesAbove(path)) {
+      directories.add(permissionOf(fs, each));
+    }
+    return directories;
   }
 }

@@ -111,6 +111,8 @@ public sealed interface FileChange extends MasterRequest.Change {
    * @param condition what the replaced file must be; null for no condition
    * @param content at most {@link io.oncefs.common.Limits#SMALL_FILE_BYTES_MAX} bytes. It is
    *     refused with {@code LIMIT} if it exceeds the file's chunk size. It is never logged.
+   * @param umask the permissions of the group and of others that the file must not have. It needs
+   *     feature level 12.
    */
   @SentBy(CLIENT)
   record PutFile(
@@ -123,7 +125,8 @@ public sealed interface FileChange extends MasterRequest.Change {
       boolean overwrite,
       @Nullable Condition condition,
       Slice content,
-      int crc32c)
+      int crc32c,
+      int umask)
       implements FileChange {
     public PutFile {
       attributes = List.copyOf(attributes);
@@ -141,7 +144,8 @@ public sealed interface FileChange extends MasterRequest.Change {
           overwrite,
           condition,
           content,
-          crc32c);
+          crc32c,
+          umask);
     }
 
     /** Returns this request as it is logged. */
@@ -156,7 +160,8 @@ public sealed interface FileChange extends MasterRequest.Change {
           overwrite,
           condition,
           Slice.EMPTY,
-          0);
+          0,
+          umask);
     }
   }
 

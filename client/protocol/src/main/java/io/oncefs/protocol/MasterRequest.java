@@ -465,9 +465,18 @@ public sealed interface MasterRequest {
    */
   record TrashMark(String path, long order) {}
 
-  /** Reads the owner, group and mode of a path. */
+  /**
+   * Reads the owner, group and mode of a path.
+   *
+   * @param copyTo unless it is empty, asks instead for the {@link
+   *     io.oncefs.protocol.security.CopyLimit} of a copy at that path
+   */
   @SentBy(CLIENT)
-  record GetPermission(String path) implements Query {}
+  record GetPermission(String path, String copyTo) implements Query {
+    public GetPermission(String path) {
+      this(path, "");
+    }
+  }
 
   /** Lists the caller's bearer tokens, or all of them for an administrator, by ascending id. */
   @SentBy(CLIENT)

@@ -38,6 +38,7 @@ import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.protocol.file.Revisions;
 import io.oncefs.protocol.file.Tally;
+import io.oncefs.protocol.security.Permission;
 import java.util.List;
 
 /** Samples of the messages about file changes, layouts and properties. */
@@ -74,7 +75,7 @@ final class SampleFileMessages {
         new DeleteSnapshot(ID, "/s"),
         new CreateWithAttributes(ID, "/f", SampleValues.OPTIONS, true, ATTRIBUTES),
         new PutFile(
-            ID, "/f", SampleValues.OPTIONS, true, ATTRIBUTES, null, false, null, Slice.EMPTY, 0),
+            ID, "/f", SampleValues.OPTIONS, true, ATTRIBUTES, null, false, null, Slice.EMPTY, 0, 0),
         new PutFile(
             ID,
             "/f",
@@ -85,7 +86,8 @@ final class SampleFileMessages {
             true,
             new Condition(SampleValues.FILE, 7),
             SampleValues.WINDOW,
-            -5),
+            -5,
+            0),
         new SetAttributes(ID, "/f", ATTRIBUTES, List.of("old")),
         new FileChange.CreateWithMode(ID, "/f", true, SampleValues.OPTIONS, true, ATTRIBUTES, 448),
         new FileChange.UpdateAttributes(ID, "/f", List.of(), List.of(), "", false, null, null),
@@ -180,7 +182,8 @@ final class SampleFileMessages {
                     new Retention(1, 2),
                     "ann",
                     new Quota(3, 4),
-                    new FileProperties.Policy("cold", 5)),
+                    new FileProperties.Policy("cold", 5),
+                    new Permission("alice", "dev", 0b111_101_101)),
                 null,
                 ""),
             false),

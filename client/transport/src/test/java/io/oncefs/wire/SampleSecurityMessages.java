@@ -31,6 +31,7 @@ final class SampleSecurityMessages {
         new SecurityChange.RevokeToken(ID, TOKEN),
         new SecurityChange.RotateKey(ID, SECRET),
         new MasterRequest.GetPermission("/f"),
+        new MasterRequest.GetPermission("/f", "/copy"),
         new MasterRequest.ListTokens(TOKEN, 5),
         new MasterRequest.WhoAmI());
   }

@@ -8,6 +8,7 @@ import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.mirror.MirrorChecks;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.operations.PrematureChanges;
 import io.oncefs.master.core.operations.SourceKeys;
 import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.leader.Leader;
@@ -32,6 +33,7 @@ import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -93,8 +95,11 @@ final class NamespaceChangeHandler {
       change = NamespaceOperations.withDefaults(request, defaults);
       problem = NamespaceOperations.problemWith(change);
     }
+    String premature = problem == null ? prematureChange(change, user) : null;
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
+    } else if (premature != null) {
+      answer.accept(new Failed(Code.UPGRADE_REQUIRED, premature));
     } else if (request instanceof TransactionChange.CommitSmallTransaction commit) {
       rounds.commit(commit, user, answer);
     } else if (request instanceof BeginAndCommit) {
@@ -124,6 +129,14 @@ final class NamespaceChangeHandler {
     } else {
       new PendingChange(new Command.Change(change, user), answer).propose();
     }
+  }
+
+  private @Nullable String prematureChange(MasterRequest.Change change, @Nullable User user) {
+    return PrematureChanges.concerns(change) && proposer.isLeader()
+        ? views
+            .read(rows -> Optional.ofNullable(PrematureChanges.problemWith(rows, change, user)))
+            .orElse(null)
+        : null;
   }
 
   private Consumer<@Nullable Failed> proposeUnlessFailed(

@@ -55,6 +55,8 @@ final class QueryAccess {
           path, reply instanceof MasterReply.Page ? Permission.READ | Permission.TRAVERSE : 0);
     } else if (request instanceof MasterRequest.Stat stat && stat.forAppend()) {
       check.access(stat.path(), Permission.WRITE);
+    } else if (request instanceof MasterRequest.GetPermission get && !get.copyTo().isEmpty()) {
+      return limitOfCopy(get, reply);
     } else if (path != null) {
       check.access(path, request instanceof MasterRequest.GetProperties ? Permission.READ : 0);
     } else if (request instanceof MasterRequest.GetLastCommit get) {
@@ -92,6 +94,19 @@ final class QueryAccess {
     }
     Failed denied = denial();
     return denied != null ? denied : withoutUnreadable(reply);
+  }
+
+  /** The limit depends on the user, and tells about the directories along both paths. */
+  private MasterReply limitOfCopy(MasterRequest.GetPermission get, MasterReply reply) {
+    check.traverse(get.path());
+    if (FilePath.problemWith(get.copyTo()) == null) {
+      check.traverse(get.copyTo());
+    }
+    Failed denied = denial();
+    if (denied != null) {
+      return denied;
+    }
+    return reply instanceof Failed ? reply : TableQueries.permission(rows, get, check.user());
   }
 
   /** A lookup needs no permission on the file, but its attributes do. */

@@ -132,11 +132,7 @@ final class TableQueries {
               rows,
               get.path(),
               row -> new MasterReply.Locks(new LockIndex(rows).protecting(row), 0));
-      case MasterRequest.GetPermission get ->
-          atPath(
-              rows,
-              get.path(),
-              row -> new MasterReply.Permissions(new PermissionIndex(rows).of(row)));
+      case MasterRequest.GetPermission get -> permission(rows, get, null);
       case MasterRequest.ListTokens list -> listTokens(rows, list, each -> true);
       case MasterRequest.ListSnapshots list -> listSnapshots(rows, list);
       case MasterRequest.GetTransaction get -> {
@@ -392,5 +388,22 @@ final class TableQueries {
 
   private static int page(int max) {
     return Math.max(1, Math.min(max, Limits.PAGE_MAX));
+  }
+
+  static MasterReply permission(
+      RowSource rows, MasterRequest.GetPermission get, @Nullable User user) {
+    String problem = get.copyTo().isEmpty() ? null : FilePath.problemWith(get.copyTo());
+    if (problem != null) {
+      return new Failed(Code.INVALID, problem);
+    }
+    PermissionIndex index = new PermissionIndex(rows);
+    return atPath(
+        rows,
+        get.path(),
+        row ->
+            new MasterReply.Permissions(
+                get.copyTo().isEmpty()
+                    ? index.of(row)
+                    : index.limitOfCopy(row, new FilePath(get.copyTo()), user)));
   }
 }

@@ -235,7 +235,7 @@ class FileChangesTest {
 
     state.change(id ->
         new FileChange.PutFile(
-            id, "/d/put", Fixture.THREE, false, List.of(), null, true, null, Slice.EMPTY, 0));
+            id, "/d/put", Fixture.THREE, false, List.of(), null, true, null, Slice.EMPTY, 0, 0));
     state.change(id -> new MasterRequest.Rename(id, "/new", "/d/moved", true));
     state.change(id -> new MasterRequest.Rename(id, "/newer", "/d/strict", true));
 

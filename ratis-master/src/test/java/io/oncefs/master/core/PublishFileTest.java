@@ -55,6 +55,7 @@ class PublishFileTest {
         false,
         null,
         Slice.EMPTY,
+        0,
         0);
   }
 

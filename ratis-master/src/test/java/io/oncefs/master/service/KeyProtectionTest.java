@@ -8,11 +8,13 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TierChange;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.KeyVersion;
 import io.oncefs.protocol.tier.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,11 @@ class KeyProtectionTest {
   private MasterCluster cluster;
 
   private void start() {
-    cluster = new MasterCluster();
+    start(new MasterCluster());
+  }
+
+  private void start(MasterCluster masters) {
+    cluster = masters;
     cluster.create("/first");
     IntStream.rangeClosed(1, 5).forEach(each -> cluster.startServer(each, 1));
     changeKey(TierChange.ChangeKey.Action.ACTIVATE, "red");
@@ -145,15 +151,49 @@ class KeyProtectionTest {
   }
 
   @Test
-  void onlyAMoveThatEndsTheEncryptionSaysSo() {
+  void aMovedFileOrDirectoryKeepsItsKeyUnlessItsPlaceHasOne() {
     start();
-    assertEquals("", move("/plain/red", "/red"));
-    assertEquals("", move("/red/f", "/blue/f"));
-    MasterRequest.Rename out =
-        new MasterRequest.Rename(cluster.freshRequest(), "/blue/f", "/plain/f", false);
+    cluster.create("/plain/red/tree/inner");
 
-    assertEquals("blue", change(id -> out));
-    assertEquals("blue", change(id -> out));
+    assertEquals("", move("/plain/red/f", "/plain/f"));
+    assertEquals("", move("/plain/red/tree", "/tree"));
+
+    assertEquals(PLAIN_WITH_RED, policyOf("/plain/f"));
+    assertEquals(RED, policyOf("/tree/inner"));
+    move("/plain/f", "/blue/f");
+    assertEquals(BLUE, policyOf("/blue/f"));
+  }
+
+  @Test
+  void aConcatThatWouldStoreEncryptedBytesInClearIsRefused() {
+    start();
+    change(id -> new FileChange.SetPolicy(id, "/first", PLAIN));
+    MasterRequest concat =
+        new FileChange.Concat(cluster.freshRequest(), "/first", List.of("/plain/red/f"), false);
+
+    assertEquals(
+        MasterReply.Failed.Code.INVALID, cluster.ask(1, concat, MasterReply.Failed.class).code());
+    assertEquals(RED, policyOf("/plain/red/f"));
+  }
+
+  @Test
+  void belowLevel12AMoveOrSnapshotThatWouldExposeDataWaitsForTheRaise() {
+    start(new MasterCluster(List.of(), Map.of(3, FeatureLevel.FLOOR)));
+    change(id -> new FileChange.SetPermission(id, "/plain", "alice", "alice", 0b111_000_000));
+    CallContext admin =
+        CallContext.of("admin", CallContext.Role.ADMIN, List.of(), CallContext.Method.CERTIFICATE);
+
+    for (MasterRequest each :
+        List.of(
+            new MasterRequest.Rename(cluster.freshRequest(), "/plain/red/f", "/plain/f", false),
+            new FileChange.CreateSnapshot(cluster.freshRequest(), "/saved", "/plain/red"))) {
+      List<MasterReply> replies = new ArrayList<>();
+      cluster.nodes.get(0).handle(admin, each, replies::add);
+      cluster.runUntil(() -> !replies.isEmpty());
+      assertEquals(
+          MasterReply.Failed.Code.UPGRADE_REQUIRED, ((MasterReply.Failed) replies.get(0)).code());
+    }
+    assertEquals("", move("/plain/red/f", "/blue/f"));
   }
 
   @Test
@@ -163,14 +203,6 @@ class KeyProtectionTest {
     assertEquals(
         "red", change(id -> new FileChange.Concat(id, "/first", List.of("/plain/red/f"), false)));
     assertEquals(REPLICATED, policyOf("/first"));
-  }
-
-  @Test
-  void aConcatWithinADirectoryMakesNoCopy() {
-    start();
-    cluster.create("/plain/red/log");
-    change(id -> new FileChange.Concat(id, "/plain/red/log", List.of("/plain/red/f"), true));
-    assertEquals("red", move("/plain/red/log", "/log"));
   }
 
   @Test

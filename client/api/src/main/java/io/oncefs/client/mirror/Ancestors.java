@@ -4,87 +4,103 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.security.CopyLimit;
 import io.oncefs.protocol.security.Permission;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and compares the permissions of the directories above a mirrored tree, which are not
- * copied.
+ * Knows the permissions of the directories above a mirrored tree and above its copy. They are not
+ * copied, so the top of the copy must keep out whom those of the source keep out.
  */
 final class Ancestors {
-  private static final int GROUP_TRAVERSE = Permission.TRAVERSE << 3;
+  private final Link link;
+  private List<Permission> aboveSource = List.of();
+  private final Consumer<String> warn;
+  private List<Permission> aboveTarget = List.of();
 
-  private Ancestors() {}
+  /** The permission of the copy's top; null if it is no earlier original. */
+  private @Nullable Permission present;
+
+  private boolean isFirstCopy;
+  private boolean warned;
+
+  Ancestors(Link link, Consumer<String> warn) {
+    this.link = link;
+    this.warn = warn;
+  }
 
   /** Returns the permissions of the root directory and of each component of a path. */
   static CompletableFuture<List<Permission>> permissions(
       String path, Function<MasterRequest, CompletableFuture<MasterReply.Permissions>> ask) {
-    CompletableFuture<List<Permission>> above =
-        path.equals("/") ? completedFuture(List.of()) : permissions(parentOf(path), ask);
-    return above.thenCompose(all ->
-        ask.apply(new MasterRequest.GetPermission(path))
-            .thenApply(
-                reply -> Stream.concat(all.stream(), Stream.of(reply.permission())).toList()));
+    return above(path, ask)
+        .thenCompose(all ->
+            ask.apply(new MasterRequest.GetPermission(path))
+                .thenApply(
+                    reply -> Stream.concat(all.stream(), Stream.of(reply.permission())).toList()));
   }
 
   private static String parentOf(String path) {
     return path.substring(0, Math.max(1, path.lastIndexOf('/')));
   }
 
-  /** Warns if the target's directories let users reach the copy who cannot reach its source. */
-  static CompletableFuture<Void> compare(Link link, Consumer<String> warn) {
-    MirrorSettings settings = link.settings;
-    if (settings.source().equals("/")) {
-      return Link.done();
-    }
-    return permissions(
-            parentOf(settings.source()),
+  /** Reads the permissions again. */
+  CompletableFuture<Void> refresh() {
+    return above(
+            link.settings.source(),
             request -> link.askSource(request, MasterReply.Permissions.class))
-        .thenCompose(source ->
-            (settings.target().equals("/")
-                    ? completedFuture(List.<Permission>of())
-                    : permissions(
-                        parentOf(settings.target()),
-                        request -> link.askTarget(request, MasterReply.Permissions.class)))
-                .thenAccept(target -> warning(settings, source, target).ifPresent(warn)));
+        .thenCompose(this::readTarget);
   }
 
-  private static Optional<String> warning(
-      MirrorSettings settings, List<Permission> source, List<Permission> target) {
-    return source.stream()
-        .filter(
-            each -> !isOpen(each) && target.stream().noneMatch(other -> isAsStrict(other, each)))
-        .findFirst()
-        .map(guard ->
-            "a directory above "
-                + settings.source()
-                + " on the source has "
-                + guard
-                + ", but none above "
-                + settings.target()
-                + " on the target is as strict; more users can reach the copy until you use"
-                + " chown and chmod there");
+  private CompletableFuture<Void> readTarget(List<Permission> source) {
+    return permissions(
+            link.settings.target(),
+            request -> link.askTarget(request, MasterReply.Permissions.class))
+        .thenAccept(target -> {
+          aboveSource = source;
+          aboveTarget = target.subList(0, target.size() - 1);
+          present = isFirstCopy ? null : target.get(target.size() - 1);
+        });
   }
 
-  private static boolean isOpen(Permission directory) {
-    return (directory.mode() & Permission.TRAVERSE) != 0
-        && (directory.group().isEmpty() || (directory.mode() & GROUP_TRAVERSE) != 0);
+  /** Notes that the target has never been the source, so that its own permission means nothing. */
+  void onFirstCopy() {
+    isFirstCopy = true;
   }
 
-  /** Returns whether every user who can pass one directory can pass another too. */
-  private static boolean isAsStrict(Permission one, Permission other) {
-    boolean admitsGroup = (one.mode() & GROUP_TRAVERSE) != 0 && !one.group().isEmpty();
-    boolean ownerPasses =
-        one.owner().isEmpty() || one.owner().equals("admin") || one.owner().equals(other.owner());
-    return one.equals(other)
-        || ((one.mode() & Permission.TRAVERSE) == 0
-            && ownerPasses
-            && (!admitsGroup
-                || (one.group().equals(other.group()) && (other.mode() & GROUP_TRAVERSE) != 0)));
+  private static CompletableFuture<List<Permission>> above(
+      String path, Function<MasterRequest, CompletableFuture<MasterReply.Permissions>> ask) {
+    return path.equals("/") ? completedFuture(List.of()) : permissions(parentOf(path), ask);
+  }
+
+  /**
+   * Returns the permission for the top of the copy. If a mirror is reversed, the source's top may
+   * be a narrowed copy of the target's, which then stays as it is.
+   *
+   * @param chosen whether a user has just set the source's permission
+   */
+  Permission limit(Permission top, boolean chosen) {
+    if (!chosen
+        && present != null
+        && CopyLimit.of(present, aboveTarget, aboveSource, "").equals(top)
+        && !present.equals(top)) {
+      return present;
+    }
+    Permission limit = CopyLimit.of(top, aboveSource, aboveTarget, "");
+    present = null;
+    if (!limit.equals(top) && !warned) {
+      warned = true;
+      warn.accept(
+          link.settings.target()
+              + " has "
+              + limit
+              + ", because a directory above the source keeps users out; to keep the source's"
+              + " permissions, give the directories above the target the same ones");
+    }
+    return limit;
   }
 }

@@ -38,7 +38,7 @@ public final class MirrorProcess implements AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private String lastMessage = "";
   private @Nullable FeedReader applied;
-  private boolean parentsCompared;
+
   private Consumer<Failure> onReport = failure -> {};
 
   /**
@@ -101,9 +101,6 @@ public final class MirrorProcess implements AutoCloseable {
         session
             .attach()
             .thenAccept(status -> {
-              if (!parentsCompared) {
-                var unused = Ancestors.compare(link, warn).thenRun(() -> parentsCompared = true);
-              }
               whenFailed(
                   session.follow(status),
                   failure -> {

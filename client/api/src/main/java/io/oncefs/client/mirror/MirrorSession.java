@@ -37,6 +37,7 @@ final class MirrorSession {
   private final ActiveFiles active;
   private final SourceSnapshots snapshots;
   private final SourceRoot root;
+  private final Ancestors ancestors;
   private final LockCopy locks;
   private final TransactionNames names;
   private final Completeness completeness;
@@ -66,8 +67,9 @@ final class MirrorSession {
     this.settings = link.settings;
     this.holder = holder;
     this.active = new ActiveFiles(link);
-    this.snapshots = new SourceSnapshots(link);
-    this.root = new SourceRoot(link, snapshots);
+    this.ancestors = new Ancestors(link, warn);
+    this.snapshots = new SourceSnapshots(link, ancestors);
+    this.root = new SourceRoot(link, snapshots, ancestors);
     this.locks = new LockCopy(link);
     this.names = new TransactionNames(link, warn);
     this.completeness = new Completeness(active, names);
@@ -215,8 +217,12 @@ final class MirrorSession {
 
   /** The target does not record what an incomplete copy lacks, so that may be anything. */
   private CompletableFuture<Void> load(MirrorStatus status) {
+    boolean reversed = settings.failback() || status.details().stage().isReversing();
+    if (status.phase() == MirrorStatus.Phase.COPYING && !reversed) {
+      ancestors.onFirstCopy();
+    }
     return (status.phase() == MirrorStatus.Phase.COPYING
-            ? names.copyAll(settings.failback() || status.details().stage().isReversing())
+            ? names.copyAll(reversed)
             : !status.progress().listing() ? Link.done() : names.findArrived())
         .thenCompose(copied -> snapshots.refresh())
         .thenCompose(listed -> active.load())

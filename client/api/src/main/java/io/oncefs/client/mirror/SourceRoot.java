@@ -16,22 +16,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the retention that the source's directory inherits. The feed does not report the changes
- * above that directory, so this class polls a listing, whose first entry has the inherited
- * retention.
+ * Copies the retention that the source's directory inherits, and the limit that the directories
+ * above it put on access. The feed does not report the changes above that directory, so this class
+ * polls a listing, whose first entry has the inherited retention.
  */
 final class SourceRoot {
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Link link;
   private final SourceSnapshots snapshots;
+  private final Ancestors ancestors;
   private long polledNanos;
 
   /** The state that the last poll has copied; null if an event may have replaced it. */
   private @Nullable EntryState copied;
 
-  SourceRoot(Link link, SourceSnapshots snapshots) {
+  SourceRoot(Link link, SourceSnapshots snapshots, Ancestors ancestors) {
     this.link = link;
+    this.ancestors = ancestors;
     this.snapshots = snapshots;
   }
 
@@ -55,6 +57,10 @@ final class SourceRoot {
       return Link.done();
     }
     polledNanos = link.now();
+    return ancestors.refresh().thenCompose(read -> poll(feed));
+  }
+
+  private CompletableFuture<Void> poll(FeedReader feed) {
     FeedListing listing = new FeedListing(FeedListing.WATCHED, "");
     return link.askSource(
             new MasterRequest.ReadFeed(link.settings.source(), null, listing, 1, 0, true),

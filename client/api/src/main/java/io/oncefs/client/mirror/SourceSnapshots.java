@@ -19,17 +19,25 @@ import java.util.concurrent.CompletableFuture;
 final class SourceSnapshots {
 
   private final Link link;
+  private final Ancestors ancestors;
   private final Set<FileId> roots = new HashSet<>();
 
-  SourceSnapshots(Link link) {
+  SourceSnapshots(Link link, Ancestors ancestors) {
     this.link = link;
+    this.ancestors = ancestors;
   }
 
   /** Returns the state that the copy of an entry must have. */
-  EntryState stateOfCopy(FeedEvent event, EntryState state) {
+  EntryState stateOfCopy(FeedEvent event, EntryState original) {
+    boolean isTop = event.path().equals(link.settings.source());
+    EntryState state =
+        isTop
+            ? original.withPermission(
+                ancestors.limit(original.permission(), event.kind() == FeedEvent.Kind.PERMISSIONS))
+            : original;
     EntryState.Extras extras = state.extras();
     EntryState.InSnapshot snapshot = extras == null ? null : extras.snapshot();
-    if (extras == null || snapshot == null || event.path().equals(link.settings.source())) {
+    if (extras == null || snapshot == null || isTop) {
       // The mirror's own directory must become writable with the promotion.
       EntryState plain =
           extras == null ? state : state.with(extras.with((EntryState.InSnapshot) null));
@@ -46,10 +54,14 @@ final class SourceSnapshots {
   }
 
   /**
-   * Lists the snapshots. Call it before the first event, and whenever a directory has moved in, as
-   * a new snapshot does too.
+   * Lists the snapshots, and reads the {@link Ancestors}. Call it before the first event, and
+   * whenever a directory has moved in, as a new snapshot does too.
    */
   CompletableFuture<Void> refresh() {
+    return ancestors.refresh().thenCompose(read -> list());
+  }
+
+  private CompletableFuture<Void> list() {
     return link.forEachPage(
         0L,
         after ->

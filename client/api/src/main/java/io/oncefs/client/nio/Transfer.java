@@ -57,16 +57,18 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     OnceFs from = source.getFileSystem().client();
     OnceFs to = target.getFileSystem().client();
     String path = target.clientPath();
-    FilePermissions permissions = from.permissions(file.path());
+    FilePermissions permissions =
+        from.permissionsForCopy(file.path(), isWithinOneFileSystem() ? path : "/");
     if (file.directory()) {
       delete(existing);
-      to.mkdir(path, permissions.mode());
+      to.mkdir(path, modeInAnyGroup(permissions));
+      widen(to, path, permissions);
     } else if (isWithinOneFileSystem()
         && existing != null
         && !existing.directory()
         && hasOwnRetention(to, path)) {
       // A clone keeps its age, so the directory's retention could trim it before it is in place.
-      upload(from, file, existing, permissions.mode());
+      upload(from, file, existing, permissions);
     } else if (isWithinOneFileSystem() && existing != null && !existing.directory()) {
       replaceByClone(to, file);
     } else if (isWithinOneFileSystem()) {
@@ -77,7 +79,7 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
       delete(existing);
       to.clone(file.path(), path);
     } else {
-      upload(from, file, existing, permissions.mode());
+      upload(from, file, existing, permissions);
     }
     if (withAttributes) {
       to.setModifiedTime(path, file.modifiedMillis());
@@ -126,14 +128,34 @@ record Transfer(ClusterPath source, ClusterPath target, List<CopyOption> options
     fs.emptyTrash(temporary);
   }
 
-  private void upload(OnceFs from, FileInfo file, @Nullable FileInfo existing, int mode)
+  private void upload(
+      OnceFs from, FileInfo file, @Nullable FileInfo existing, FilePermissions limit)
       throws IOException {
     if (existing != null && existing.directory()) {
       delete(existing);
     }
     OnceFs to = target.getFileSystem().client();
     try (InputStream in = from.open(file.id())) {
-      to.newFile(target.clientPath()).parents(false).overwrite(existing != null).mode(mode).put(in);
+      to.newFile(target.clientPath())
+          .parents(false)
+          .overwrite(existing != null)
+          .mode(modeInAnyGroup(limit))
+          .put(in);
+    }
+    widen(to, target.clientPath(), limit);
+  }
+
+  /** Returns what a limit allows to a copy whose group is not known yet. */
+  private static int modeInAnyGroup(FilePermissions limit) {
+    return limit.group().isEmpty()
+        ? limit.mode()
+        : new FilePermissions("", "", limit.mode()).limitedBy(limit).mode();
+  }
+
+  /** Gives a copy the rest of its source's mode, as far as its group allows that. */
+  private static void widen(OnceFs fs, String path, FilePermissions limit) throws OnceFsException {
+    if (modeInAnyGroup(limit) != limit.mode()) {
+      fs.setPermissions(path, new FilePermissions("", limit.group(), limit.mode()));
     }
   }
 

@@ -46,7 +46,8 @@ public enum FeatureLevel {
 
   /**
    * Adds the files of named transactions, and the writers of snapshots and reinstated files. It
-   * pauses the retentions that a user's retention hid at level 3.
+   * pauses the retentions that a user's retention hid at level 3. Clones, snapshots and concats
+   * give no more access than their sources, a put can have a umask, and a move keeps its key.
    */
   V12;
 

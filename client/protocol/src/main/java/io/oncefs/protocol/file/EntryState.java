@@ -72,6 +72,10 @@ public record EntryState(
     return new EntryState(options, permission, attributes, retention, retentionUser, newExtras);
   }
 
+  public EntryState withPermission(Permission newPermission) {
+    return new EntryState(options, newPermission, attributes, retention, retentionUser, extras);
+  }
+
   /** Returns this state with an administrator's exemption from retention. */
   public EntryState exempt() {
     return new EntryState(options, permission, attributes, Retention.FOREVER, null, extras);

@@ -2,6 +2,7 @@ package io.oncefs.protocol.file;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.security.Permission;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -60,14 +61,20 @@ public record FileProperties(
    * @param retentionUser who set that retention; empty for an administrator
    * @param policy null if it had none of its own, or below {@link
    *     io.oncefs.protocol.cluster.FeatureLevel#V9}
+   * @param permission null unless the entry is a top that was narrowed
    */
   public record Saved(
       boolean finished,
       @Nullable Retention retention,
       String retentionUser,
       @Nullable Quota quota,
-      @Nullable Policy policy) {
-    public static final Saved NONE = new Saved(false, null, "", null, null);
+      @Nullable Policy policy,
+      @Nullable Permission permission) {
+    public static final Saved NONE = new Saved(false, null, "", null, null, null);
+
+    public Saved withPermission(@Nullable Permission original) {
+      return new Saved(finished, retention, retentionUser, quota, policy, original);
+    }
   }
 
   /** A named value on a file or directory. */

@@ -13,9 +13,12 @@ public record Permission(String owner, String group, int mode) {
   public static final int STICKY = 0x200;
   public static final int MODE_MAX = 0x3ff;
 
+  /** All permissions of the group and of others. */
+  public static final int UMASK_MAX = 0b111_111;
+
   private static final int CLASS_BITS = 3;
   private static final int CLASS_MASK = 7;
-  private static final int GROUP_AND_OTHERS = 0b111_111;
+
   private static final int NEW_FILE = 0b110_100_100;
   private static final int NEW_DIRECTORY = 0b111_101_101;
 
@@ -45,8 +48,12 @@ public record Permission(String owner, String group, int mode) {
       forOthers &= limit.group.isEmpty() ? CLASS_MASK : forGroup;
       forGroup = forOthers;
     }
-    return new Permission(
-        owner, group, mode & (~GROUP_AND_OTHERS | forGroup << CLASS_BITS | forOthers));
+    return new Permission(owner, group, mode & (~UMASK_MAX | forGroup << CLASS_BITS | forOthers));
+  }
+
+  /** Returns this permission without some bits of its mode. */
+  public Permission without(int umask) {
+    return new Permission(owner, group, mode & ~umask);
   }
 
   public boolean isSticky() {

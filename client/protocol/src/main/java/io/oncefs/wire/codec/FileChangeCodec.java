@@ -279,7 +279,8 @@ final class FileChangeCodec {
         PutFileProto.newBuilder()
             .setOverwrite(put.overwrite())
             .setContent(ByteStrings.write(put.content()))
-            .setCrc32C(put.crc32c());
+            .setCrc32C(put.crc32c())
+            .setUmask(put.umask());
     to.getFileBuilder()
         .setOptions(FileCodec.write(put.options()))
         .setParents(put.parents())
@@ -307,7 +308,8 @@ final class FileChangeCodec {
         from.getOverwrite(),
         from.hasCondition() ? read(from.getCondition()) : null,
         ByteStrings.read(from.getContent()),
-        from.getCrc32C());
+        from.getCrc32C(),
+        FieldChecks.within(0, Permission.UMASK_MAX, "put.umask", from.getUmask()));
   }
 
   private static CreateWithModeProto write(CreateWithMode create) {

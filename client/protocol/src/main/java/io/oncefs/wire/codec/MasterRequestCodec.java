@@ -176,7 +176,7 @@ public final class MasterRequestCodec {
     } else if (request instanceof ListTrash list) {
       call.setListTrash(TrashCodec.write(list));
     } else if (request instanceof MasterRequest.GetPermission get) {
-      call.setGetPermission(StatRequest.newBuilder().setPath(get.path()));
+      call.setGetPermission(StatRequest.newBuilder().setPath(get.path()).setCopyTo(get.copyTo()));
     } else if (request instanceof MasterRequest.ListTokens list) {
       call.setListTokens(
           ListTokensRequest.newBuilder().setStartAfter(list.startAfter()).setMax(list.max()));
@@ -287,7 +287,12 @@ public final class MasterRequestCodec {
                   "list_transactions_after",
                   call.getListTransactionsAfter()));
       case GET_PERMISSION ->
-          new MasterRequest.GetPermission(FieldChecks.path(call.getGetPermission().getPath()));
+          new MasterRequest.GetPermission(
+              FieldChecks.path(call.getGetPermission().getPath()),
+              FieldChecks.text(
+                  Limits.PATH_BYTES_MAX,
+                  "get_permission.copy_to",
+                  call.getGetPermission().getCopyTo()));
       case LIST_TOKENS ->
           new MasterRequest.ListTokens(
               call.getListTokens().getStartAfter().isEmpty()

@@ -10,6 +10,7 @@ import io.oncefs.protocol.file.FileProperties.Quota;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileProperties.Saved;
 import io.oncefs.protocol.file.FileProperties.Usage;
+import io.oncefs.protocol.security.Permission;
 import io.oncefs.wire.proto.AttributeProto;
 import io.oncefs.wire.proto.FilePropertiesProto;
 import io.oncefs.wire.proto.NamesAndBytesProto;
@@ -140,6 +141,10 @@ final class PropertiesCodec {
     if (quota != null) {
       to.setQuota(write(quota.names(), quota.bytes()));
     }
+    Permission permission = saved.permission();
+    if (permission != null) {
+      to.setPermission(SecurityCodec.write(permission));
+    }
     Policy policy = saved.policy();
     if (policy != null) {
       to.setPolicy(write(policy));
@@ -153,7 +158,8 @@ final class PropertiesCodec {
         from.hasRetention() ? read(from.getRetention()) : null,
         from.getRetentionUser(),
         from.hasQuota() ? new Quota(from.getQuota().getNames(), from.getQuota().getBytes()) : null,
-        from.hasPolicy() ? read(from.getPolicy()) : null);
+        from.hasPolicy() ? read(from.getPolicy()) : null,
+        from.hasPermission() ? SecurityCodec.read(from.getPermission()) : null);
   }
 
   static SnapshotsReply write(MasterReply.Snapshots reply) {

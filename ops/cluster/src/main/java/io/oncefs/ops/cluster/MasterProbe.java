@@ -4,6 +4,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -18,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /** Sends blocking requests to individual masters, without the client's retries. */
@@ -66,6 +69,25 @@ public final class MasterProbe implements AutoCloseable {
             reply -> result.complete(Optional.of(reply)),
             (failure, detail) -> result.complete(Optional.empty())));
     return result;
+  }
+
+  /** Counts the masters that answer, even if only by refusing this caller or its certificate. */
+  public long countAnswering(List<String> masters) throws InterruptedException {
+    BlockingQueue<Boolean> answers = new LinkedBlockingQueue<>();
+    for (String each : masters) {
+      calls.call(
+          each,
+          new MasterRequest.Identify(),
+          CALL_TIMEOUT.toNanos(),
+          CallListener.of(
+              reply -> answers.add(true),
+              (failure, detail) -> answers.add(failure == CallFailure.UNAUTHENTICATED)));
+    }
+    long count = 0;
+    for (int i = 0; i < masters.size(); i++) {
+      count += answers.take() ? 1 : 0;
+    }
+    return count;
   }
 
   /** Returns the identity of the master at this address, or empty if none answers. */

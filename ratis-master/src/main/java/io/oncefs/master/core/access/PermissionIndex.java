@@ -3,9 +3,12 @@ package io.oncefs.master.core.access;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.master.model.row.TrashRow;
+import io.oncefs.protocol.security.CopyLimit;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.List;
@@ -108,5 +111,19 @@ public final class PermissionIndex {
       parent = rows.rows(NamespaceTables.DELETED_FROM).get(row.id());
     }
     return parent == null ? null : tree.row(parent);
+  }
+
+  /** Returns the {@link CopyLimit} for a copy of a row at a path, which need not exist. */
+  public Permission limitOfCopy(FileRow source, FilePath to, @Nullable User copier) {
+    PathWalk target = tree.walk(to);
+    return CopyLimit.of(
+        of(source),
+        tree.lineage(source).stream().skip(1).map(this::of).toList(),
+        tree.lineage(target.deepest()).stream()
+            .skip(target.found() == null ? 0 : 1)
+            .filter(FileRow::directory)
+            .map(this::of)
+            .toList(),
+        copier == null ? "" : copier.name());
   }
 }

@@ -143,7 +143,11 @@ final class CopiedSettings {
     }
   }
 
-  private Saved forThisLevel(Saved saved) {
+  private Saved forThisLevel(Saved given) {
+    Saved saved =
+        Counters.level(tables::table).includes(FeatureLevel.V12)
+            ? given
+            : given.withPermission(null);
     Retention retention = saved.retention();
     return retention == null || Counters.level(tables::table).includes(FeatureLevel.V11)
         ? saved
@@ -152,7 +156,8 @@ final class CopiedSettings {
             retention.limits(),
             saved.retentionUser(),
             saved.quota(),
-            saved.policy());
+            saved.policy(),
+            null);
   }
 
   /**

@@ -352,7 +352,8 @@ public final class PropertyIndex {
         source.rows(NamespaceTables.QUOTAS).get(row.id()),
         Counters.level(source).includes(FeatureLevel.V9)
             ? source.rows(NamespaceTables.POLICIES).get(row.id())
-            : null);
+            : null,
+        null);
   }
 
   /** Returns null if the row's snapshot was begun before feature level 4. */

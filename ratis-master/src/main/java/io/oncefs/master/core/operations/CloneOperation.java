@@ -1,6 +1,7 @@
 package io.oncefs.master.core.operations;
 
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.model.Result;
@@ -8,11 +9,14 @@ import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.cluster.FeatureLevel;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 
 /**
  * Creates a file that shares the chunks of another, and can be appended to. The clone of a file in
- * a snapshot continues that file's writers. Any other clone has none.
+ * a snapshot continues that file's writers, if the user could list them there. Any other clone has
+ * none.
  */
 final class CloneOperation implements NamespaceOperation<Clone> {
   @Override
@@ -62,8 +66,16 @@ final class CloneOperation implements NamespaceOperation<Clone> {
     namespace.recordArrival(null, clone);
     return OperationContext.status(
         change.path(),
-        source.isInSnapshot() && context.counters().supports(FeatureLevel.V12)
+        source.isInSnapshot()
+                && context.counters().supports(FeatureLevel.V12)
+                && maySeeWriters(source, context)
             ? context.extents().reinstate(source, clone)
             : context.extents().copy(source, clone));
+  }
+
+  private static boolean maySeeWriters(FileRow source, OperationContext context) {
+    User user = context.user();
+    Permission permission = new PermissionIndex(context.namespace().tables()::table).of(source);
+    return user == null || permission.isOwnedBy(user) || permission.allows(user, Permission.WRITE);
   }
 }

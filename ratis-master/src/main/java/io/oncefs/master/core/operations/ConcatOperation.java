@@ -1,6 +1,7 @@
 package io.oncefs.master.core.operations;
 
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PathWalk;
@@ -12,6 +13,7 @@ import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.file.FileStatus.Access;
+import io.oncefs.protocol.security.User;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -94,6 +96,13 @@ final class ConcatOperation implements PathOperation<Concat> {
     FileRow next = modifies ? target.modified(now.wallMillis()) : target;
     if (change.finish()) {
       next = next.with(next.edits().with(Access.FINISHED));
+    }
+    User user = context.user();
+    // The last bytes of a file come from a private temporary file. Only an owner may change a mode.
+    if (!change.finish()
+        && (user == null
+            || new PermissionIndex(namespace.tables()::table).of(target).isOwnedBy(user))) {
+      NewFileOwners.limitConcat(target, change.path(), sources, context);
     }
     next = context.extents().append(next, sources);
     sources.forEach(source -> namespace.destroy(source, now.wallMillis()));

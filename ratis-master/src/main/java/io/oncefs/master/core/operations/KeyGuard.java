@@ -27,15 +27,16 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>A copy keeps the key.</b> The target of a clone, a concat or an undelete has a key if
  *       its source had one. If the target's directory gives it none, it gets a storage policy of
  *       its own. Snapshots, mirrors and the tiering treat that policy like any other.
- *   <li><b>A copy keeps it when it moves.</b> Clients make a copy under a temporary name, and then
- *       move it. So a copy is marked in {@code KEEPS_KEY}, and each move of a marked file decides
- *       again whether it needs a policy of its own.
- *   <li><b>Any other change reports a lost key</b> in its result. These are the move of an unmarked
- *       file, a change of a policy, and a concat onto a file that has other bytes, another owner or
- *       its own policy.
+ *   <li><b>A file or directory keeps its key when it moves</b>, in the same way. An entry that may
+ *       have got a policy for that reason is marked in {@code KEEPS_KEY}. Each of its moves decides
+ *       again whether it needs one, because clients make a copy under a temporary name.
+ *   <li><b>A concat that cannot pass the key on is refused</b> if its target's policy has a tier.
+ *       That is a concat onto a file that has other bytes, another owner or its own policy.
+ *   <li><b>Any other change reports a lost key</b> in its result.
  * </ul>
  *
- * <p>Copies keep their keys from feature level 10 on. Below it, the loss is reported.
+ * <p>Copies keep their keys from feature level 10 on. The rules for other moves and the refusal
+ * need level 12. Below those levels, the loss is reported.
  */
 final class KeyGuard {
   private final OperationContext context;
@@ -67,9 +68,19 @@ final class KeyGuard {
     if (subject == null || before == null) {
       return application.get();
     }
-    return moves && isMarkedCopy(subject.id())
-        ? moveCopy(before, context.walk(paths.get(1)).found(), application)
-        : reportLoss(before, application.get());
+    if (moves && isMarkedCopy(subject.id())) {
+      return moveCopy(before, context.walk(paths.get(1)).found(), application);
+    }
+    Result result = application.get();
+    // A gateway's upload has had the key only because of where it was staged.
+    if (moves
+        && context.counters().supports(FeatureLevel.V12)
+        && !SourceKeys.isStaged(paths.get(0))
+        && result instanceof Result.Entry entry
+        && ensureKey(rowOf(entry), before)) {
+      namespace.set(NamespaceTables.KEEPS_KEY, subject.id(), Present.HERE);
+    }
+    return reportLoss(before, result);
   }
 
   private Result applyCopy(Change change, Supplier<Result> application) {
@@ -79,7 +90,11 @@ final class KeyGuard {
       return application.get();
     } else if (!context.counters().supports(FeatureLevel.V10)
         || !keys.mayPassOn(change, context.user())) {
-      return reportLoss(source, application.get());
+      Result exposure =
+          context.counters().supports(FeatureLevel.V12)
+              ? keys.exposureOf(change, context.user())
+              : null;
+      return exposure != null ? exposure : reportLoss(source, application.get());
     }
     // A concat of marked copies is how a client assembles a large copy.
     boolean needsMark =

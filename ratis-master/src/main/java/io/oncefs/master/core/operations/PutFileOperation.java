@@ -80,7 +80,7 @@ final class PutFileOperation implements NamespaceOperation<PutFile> {
         attributes(
             put, each -> each.boundTo(file.id(), file.sealedLength(), file.modifiedMillis())));
     if (replaced != null) {
-      NewFileOwners.takeOver(file, replaced, context);
+      NewFileOwners.takeOver(file, replaced, put.umask(), context);
       ReplacedProperties.passOn(replaced.id(), file, context);
     }
     return OperationContext.status(put.path(), file);

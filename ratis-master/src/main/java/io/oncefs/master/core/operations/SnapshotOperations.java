@@ -1,5 +1,6 @@
 package io.oncefs.master.core.operations;
 
+import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.NamespaceTables;
@@ -11,6 +12,7 @@ import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange.CreateSnapshot;
 import io.oncefs.protocol.FileChange.DeleteSnapshot;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.security.Permission;
 import java.util.List;
 
 /** Applies the creation and the deletion of snapshots. */
@@ -69,8 +71,10 @@ final class SnapshotOperations {
       }
       // Checking the path limits may have corrected the rows.
       FileTree tree = namespace.tree();
-      return OperationContext.status(
-          change.path(),
+      Permission limit =
+          new PermissionIndex(namespace.tables()::table)
+              .limitOfCopy(source, to.path(), context.user());
+      FileRow top =
           context
               .snapshots()
               .begin(
@@ -78,7 +82,9 @@ final class SnapshotOperations {
                   change.source(),
                   tree.existing(to.deepest().id()),
                   to.path().name(),
-                  now.wallMillis()));
+                  now.wallMillis());
+      NewFileOwners.limitSnapshot(top, limit, context);
+      return OperationContext.status(change.path(), top);
     }
   }
 

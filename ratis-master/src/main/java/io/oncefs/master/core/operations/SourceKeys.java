@@ -11,14 +11,17 @@ import io.oncefs.master.core.namespace.Trash;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.tiers.KeyIndex;
 import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.row.FileRow;
 import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import io.oncefs.protocol.tier.Tier;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -149,5 +152,47 @@ public final class SourceKeys {
         ? new Policy(
             place.tier(), place.afterMillis(), place.compress() || source.compress(), source.key())
         : null;
+  }
+
+  /**
+   * Refuses a concat that cannot pass its sources' key on, if their chunks would then be stored in
+   * a tier without one. Returns null for any other change.
+   */
+  @Nullable Refused exposureOf(MasterRequest.Change change, @Nullable User user) {
+    if (!(change instanceof FileChange.Concat concat) || mayPassOn(change, user)) {
+      return null;
+    } else if (concat.finish()) {
+      // The last bytes of a file have had the key only because of where they were staged.
+      return null;
+    }
+    Policy source = of(change, user);
+    FileRow target = tree.walk(new FilePath(concat.path())).found();
+    return source == null || target == null || !isInClearTier(target)
+        ? null
+        : new Refused(
+            Code.INVALID,
+            String.format(
+                Locale.ROOT,
+                "a source is encrypted with the key %s, but the policy of %s would store its bytes"
+                    + " in a tier without encryption; concatenate onto a new file, or give the"
+                    + " target a key",
+                source.key(),
+                concat.path()));
+  }
+
+  /** Returns whether the policy of an entry has a tier, but no key. */
+  boolean isInClearTier(FileRow entry) {
+    PropertyIndex.AppliedPolicy applied = properties.policy(entry);
+    return applied != null
+        && applied.policy().key().isEmpty()
+        && !applied.policy().tier().equals(Tier.REPLICATED);
+  }
+
+  /**
+   * Returns whether a path is in the gateways' own directory, whose policy is not that of its
+   * files.
+   */
+  static boolean isStaged(String path) {
+    return path.startsWith("/.s3/");
   }
 }

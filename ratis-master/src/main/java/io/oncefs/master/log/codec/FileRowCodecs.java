@@ -26,6 +26,7 @@ import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.file.FileStatus.Access;
 import io.oncefs.protocol.file.Revisions;
 import io.oncefs.protocol.file.TreeLock;
+import io.oncefs.protocol.security.Permission;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -178,6 +179,10 @@ public final class FileRowCodecs {
     if (quota != null) {
       to.getQuotaBuilder().setNames(quota.names()).setBytes(quota.bytes());
     }
+    Permission permission = saved.permission();
+    if (permission != null) {
+      to.setPermission(SecurityRowCodecs.write(permission));
+    }
     Policy policy = saved.policy();
     if (policy != null) {
       to.setPolicyTier(policy.tier())
@@ -204,7 +209,8 @@ public final class FileRowCodecs {
                 from.getPolicyTier(),
                 from.getPolicyAfterMillis(),
                 from.getPolicyCompress(),
-                from.getPolicyKey()));
+                from.getPolicyKey()),
+        from.hasPermission() ? SecurityRowCodecs.read(from.getPermission()) : null);
   }
 
   private static TableRows.AttributesRow write(List<Attribute> attributes) {

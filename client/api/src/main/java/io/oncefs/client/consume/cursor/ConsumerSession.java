@@ -17,7 +17,6 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.Steps;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.file.FileStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -194,8 +193,15 @@ public final class ConsumerSession {
 
   private CompletableFuture<Optional<CursorCheck.Checked>> load(long delayNanos) {
     return delayNanos == 0
-        ? CursorLoader.load(context, cursor, input.path())
+        ? CursorLoader.load(context, cursor, input.path()).thenCompose(this::protect)
         : context.session().pause(delayNanos).thenCompose(paused -> load(0));
+  }
+
+  private CompletableFuture<Optional<CursorCheck.Checked>> protect(
+      Optional<CursorCheck.Checked> loaded) {
+    return loaded
+        .map(each -> file.protect(each.snapshot()).thenApply(changed -> loaded))
+        .orElseGet(() -> completedFuture(loaded));
   }
 
   /**
@@ -218,11 +224,11 @@ public final class ConsumerSession {
   }
 
   /** A missing input must not leave a cursor behind, so it is looked up first. */
-  private CompletableFuture<FileStatus> create() {
+  private CompletableFuture<Boolean> create() {
     return StrayCursor.find(context, input.path(), cursor)
         .thenCompose(stray ->
             stray.isEmpty()
-                ? context.create(cursor, CursorFile.OPTIONS)
+                ? file.create(cursor)
                 : Steps.fail(
                     Failure.Kind.CURSOR_EXPIRED,
                     input.path()

@@ -35,7 +35,10 @@ import java.util.stream.Stream;
 /** Writes the file that holds a consumer's {@link Cursor}. */
 final class CursorFile {
   /** Small chunks let a trim free their space soon. */
-  static final FileOptions OPTIONS = new FileOptions(0, 0, 1 << 20);
+  private static final FileOptions OPTIONS = new FileOptions(0, 0, 1 << 20);
+
+  /** A cursor names the files that its owner can list, which others may be unable to. */
+  private static final int PRIVATE = 0b110_000_000;
 
   private final InputContext context;
   private final CursorSettings settings;
@@ -283,12 +286,39 @@ final class CursorFile {
 
   private CompletableFuture<FileStatus> createLike(CursorSnapshot old, String path) {
     Permission permission = old.permission();
-    if (permission == null) {
-      return context.change(id -> new MasterRequest.CreateFile(id, path, OPTIONS, false, true));
+    int mode = permission == null || hasDefaultMode(permission) ? PRIVATE : permission.mode();
+    return context.change(
+        id -> new FileChange.CreateWithMode(id, path, false, OPTIONS, false, List.of(), mode));
+  }
+
+  /** Creates an empty cursor with its parents, unless it exists. */
+  CompletableFuture<Boolean> create(String path) {
+    return Steps.unless(
+            Set.of(Failure.Kind.ALREADY_EXISTS),
+            context.change(id ->
+                new FileChange.CreateWithMode(id, path, false, OPTIONS, true, List.of(), PRIVATE)))
+        .thenApply(Optional::isPresent);
+  }
+
+  /**
+   * Makes the caller's cursor private if it has the mode of a new file, which nobody has chosen.
+   */
+  CompletableFuture<Boolean> protect(CursorSnapshot cursor) {
+    Permission permission = cursor.permission();
+    if (permission == null
+        || !hasDefaultMode(permission)
+        || !permission.owner().equals(context.user())) {
+      return completedFuture(false);
     }
-    return context.change(id ->
-        new FileChange.CreateWithMode(
-            id, path, false, OPTIONS, false, List.of(), permission.mode()));
+    return Steps.unless(
+            Set.of(Failure.Kind.READ_ONLY),
+            context.change(
+                id -> new FileChange.SetPermission(id, cursor.file().path(), "", "", PRIVATE)))
+        .thenApply(Optional::isPresent);
+  }
+
+  private static boolean hasDefaultMode(Permission permission) {
+    return permission.mode() == Permission.ofNew("", "", false).mode();
   }
 
   private CompletableFuture<Boolean> discard(String temporary, String path, Failure cause) {

@@ -50,7 +50,7 @@ final class CursorFile {
     Path target = Files.exists(file) ? file.toRealPath() : file;
     String partName = "." + target.getFileName() + ".part";
     Files.deleteIfExists(target.resolveSibling(partName));
-    try (AtomicLocalFile next = AtomicLocalFile.begin(target, partName)) {
+    try (AtomicLocalFile next = AtomicLocalFile.begin(target, partName, 0)) {
       next.out().write((cursor + "\n").getBytes(UTF_8));
       next.replace();
     }

@@ -1,6 +1,5 @@
 package io.oncefs.ops.cli.file;
 
-import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -43,19 +42,16 @@ public final class CreateOptions {
     return new NewFile(
         new FileSettings(
             replication == null ? 0 : replication, 0, chunkBytes == null ? 0 : chunkBytes),
-        attributes);
+        attributes,
+        0);
   }
 
-  /** Creates a missing file before an appender would create it with the default settings. */
-  public void prepare(OnceFs fs, String path) throws OnceFsException, CommandFailure {
-    NewFile file = newFile();
-    if (!file.equals(NewFile.DEFAULT)) {
-      try {
-        file.create(fs, path);
-      } catch (AlreadyExists existing) {
-        // An existing file keeps its settings.
-        return;
-      }
-    }
+  /**
+   * Creates a missing file before an appender would create it with the default settings.
+   *
+   * @param umask that of the local file whose content it gets
+   */
+  public void prepare(OnceFs fs, String path, int umask) throws OnceFsException, CommandFailure {
+    newFile().withUmask(umask).prepare(fs, path);
   }
 }

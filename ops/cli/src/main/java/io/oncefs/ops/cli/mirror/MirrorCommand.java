@@ -9,6 +9,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Retention;
 import io.oncefs.client.RetentionInfo;
+import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -18,6 +19,7 @@ import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.time.Duration;
@@ -298,18 +300,22 @@ public final class MirrorCommand {
   @Command(
       name = "promote",
       description =
-          "Ends a mirror, and makes its tree writable, for a failover. It does not contact the"
-              + " source, whose writers must have stopped. If the source runs, use `mirror"
-              + " switchover`.")
+          "Ends a mirror, and makes its tree writable, for a failover. It is refused while the"
+              + " source runs; use `mirror switchover` then.")
   int promote(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
       @Option(
               names = "--force",
               description =
-                  "Promote it even if a directory has not been copied completely, or if a mirror"
-                      + " within one cluster lacks named transactions.")
+                  "Promote it even if its source runs, if a directory has not been copied"
+                      + " completely, or if a mirror within one cluster lacks named transactions.")
           boolean force,
+      @Option(
+              names = "--writers-stopped",
+              description =
+                  "Promote it although its source runs. You have stopped all writers there.")
+          boolean writersStopped,
       @Option(
               names = "--dry-run",
               description =
@@ -321,16 +327,32 @@ public final class MirrorCommand {
               converter = ClusterPath.class,
               description = "The mirror's directory.")
           String path)
-      throws CommandFailure, OnceFsException {
+      throws CommandFailure, OnceFsException, InterruptedException {
     try (OnceFs fs = cluster.connect()) {
       MirrorInfo before = mirrorAt(fs, path);
       List<String> uncopied = force || dryRun ? fs.uncopiedTransactionNames(path) : List.of();
+      boolean splits = !force && !writersStopped && isSourceRunning(before, cluster);
       if (dryRun) {
-        return preview(before, uncopied, force, options);
+        if (splits) {
+          options.say(
+              "the source is running, so use `oncefs mirror switchover`, or stop its writers and"
+                  + " add --writers-stopped");
+        }
+        int status = preview(before, uncopied, force, options);
+        return splits ? ExitCode.EXISTS.number() : status;
+      } else if (splits) {
+        throw new CommandFailure(
+            ExitCode.EXISTS,
+            "the source of " + path + " is running, so both sites would accept appends",
+            "oncefs mirror switchover --help; or stop the source's writers, and add"
+                + " --writers-stopped");
       }
-      long lagMillis = millisSince(before.currentAsOf());
       Retention copied = fs.retentions().get(path);
-      fs.promoteMirror(path, force);
+      if (writersStopped && !force) {
+        fs.promoteMirrorOfStoppedWriters(path);
+      } else {
+        fs.promoteMirror(path, force);
+      }
       for (MirrorInfo each : fs.mirrors()) {
         if (each.path().equals(path)) {
           options.say(
@@ -342,7 +364,7 @@ public final class MirrorCommand {
                   : "promoted; the copy lacks some of what " + each.source() + " had");
         }
       }
-      liveSourceWarning(before, lagMillis).ifPresent(options::say);
+
       warnOfUncopied(uncopied, options);
       String aside = mirrorAt(fs, path).diverged();
       if (!aside.isEmpty() && !aside.equals(before.diverged())) {
@@ -359,15 +381,24 @@ public final class MirrorCommand {
     return 0;
   }
 
-  /** Returns a warning if the mirror is so current that its source is probably still running. */
-  static Optional<String> liveSourceWarning(MirrorInfo mirror, long lagMillis) {
-    boolean live = mirror.state() == MirrorInfo.State.FOLLOWING && lagMillis < 10_000;
-    return live
-        ? Optional.of(
-            "warning: the source was running a few seconds ago. After a promotion both sites accept"
-                + " appends, so stop the source's writers, and reverse the mirror there. A"
-                + " switchover avoids that.")
-        : Optional.empty();
+  /**
+   * Returns whether a majority of the source's masters answers. The mirror's process may have
+   * stopped, so its status cannot tell. A source with another CA answers too, by refusing the
+   * connection.
+   */
+  private static boolean isSourceRunning(MirrorInfo mirror, ClusterOptions cluster)
+      throws CommandFailure, InterruptedException {
+    boolean follows =
+        mirror.state() != MirrorInfo.State.PROMOTED
+            && mirror.state() != MirrorInfo.State.PROMOTING
+            && mirror.state() != MirrorInfo.State.SWITCHING;
+    if (!follows || mirror.sourceMasters().isEmpty()) {
+      return false;
+    }
+    List<String> masters = MasterList.parse(mirror.sourceMasters());
+    try (MasterProbe probe = new MasterProbe(cluster.credentials())) {
+      return probe.countAnswering(masters) > masters.size() / 2;
+    }
   }
 
   private static void warnOfUncopied(List<String> names, OutputOptions options) {
@@ -420,7 +451,7 @@ public final class MirrorCommand {
           "the copy is incomplete, so a promotion needs --force; `oncefs mirror verify` lists all"
               + " differences if the source runs");
     }
-    liveSourceWarning(mirror, millisSince(mirror.currentAsOf())).ifPresent(options::say);
+
     if (mirror.skippedBytes() + mirror.skippedEntries() > 0) {
       options.say(
           "the mirror has skipped "

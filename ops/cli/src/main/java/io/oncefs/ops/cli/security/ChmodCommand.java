@@ -3,14 +3,11 @@ package io.oncefs.ops.cli.security;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code chmod}: changes the mode of files and directories. */
 @Command(
@@ -19,12 +16,13 @@ import picocli.CommandLine.Spec;
     footer = {"oncefs chmod 640 /team/report", "oncefs chmod -R g+w,o-rwx /team"})
 public final class ChmodCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
-  @Spec private CommandSpec command = CommandSpec.create();
 
   @Parameters(
       index = "0",
       paramLabel = "MODE",
-      description = "An octal mode, or symbolic changes such as u+w,go-rx. 1000 or t is sticky.")
+      description =
+          "An octal mode, or symbolic changes such as u+w,go-rx. 1000 or t is sticky. +w is for the"
+              + " owner alone, and a+w for everybody.")
   private String mode = "";
 
   @Parameters(
@@ -40,14 +38,7 @@ public final class ChmodCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     ModeChange change = new ModeChange(mode);
-    if (change.impliesWriteForAll()) {
-      PrintWriter err = command.commandLine().getErr();
-      err.println(
-          "warning: no umask applies, so "
-              + mode
-              + " lets everybody write; write u+w for the owner alone");
-      err.flush();
-    }
+
     try (OnceFs fs = cluster.connect()) {
       targets.forEach(
           fs,

@@ -14,6 +14,8 @@ record ModeChange(String text) {
   /** One bit in each of the owner's, the group's and the others' part. */
   private static final int EVERYBODY = 0b001_001_001;
 
+  private static final int USUAL_UMASK = 0b000_010_010;
+
   ModeChange {
     Checks.argument(
         OCTAL.matcher(text).matches()
@@ -24,13 +26,6 @@ record ModeChange(String text) {
 
   boolean isAbsolute() {
     return OCTAL.matcher(text).matches();
-  }
-
-  /**
-   * Whether a clause such as {@code +w} grants more than it does in chmod(1), which has a umask.
-   */
-  boolean impliesWriteForAll() {
-    return Stream.of(text.split(",", -1)).anyMatch(clause -> clause.matches("[+=].*w.*"));
   }
 
   int apply(int before, boolean directory) {
@@ -51,11 +46,13 @@ record ModeChange(String text) {
               | (rights.contains("w") ? Permission.WRITE : 0)
               | (traverse ? Permission.TRAVERSE : 0);
       int bits = (classes * each) | (rights.contains("t") ? Permission.STICKY : 0);
+      // A clause without a class grants what it does in chmod(1) under the usual umask.
+      int granted = clause.group(1).isEmpty() ? bits & ~USUAL_UMASK : bits;
       mode =
           switch (clause.group(2)) {
-            case "+" -> mode | bits;
+            case "+" -> mode | granted;
             case "-" -> mode & ~bits;
-            default -> (mode & ~(classes * 7)) | bits;
+            default -> (mode & ~(classes * 7)) | granted;
           };
     }
     return mode;

@@ -14,7 +14,9 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.cli.file.transfer.Umasks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
@@ -134,6 +136,9 @@ final class TransactionAppendCommand implements Callable<Integer> {
   private void appendAtOnce(Map<String, byte[]> parts) throws Exception {
     try (OnceFs fs = cluster.connectToCreate()) {
       resume(fs);
+      for (int i = 0; i < operands.size(); i += 2) {
+        prepareTarget(fs, i);
+      }
       CommitResult result =
           name == null || sequence == null
               ? fs.transactions().append(parts)
@@ -145,6 +150,13 @@ final class TransactionAppendCommand implements Callable<Integer> {
     }
   }
 
+  /** Creates the missing file of a pair of operands, if its input is private. */
+  private void prepareTarget(OnceFs fs, int index) throws IOException {
+    NewFile.DEFAULT
+        .withUmask(Umasks.ofLocal(operands.get(index + 1)))
+        .prepare(fs, ClusterPath.normalize(operands.get(index)));
+  }
+
   private void stream() throws Exception {
     try (OnceFs fs = cluster.connectToCreate();
         Transaction txn = begin(fs)) {
@@ -152,7 +164,7 @@ final class TransactionAppendCommand implements Callable<Integer> {
         repeatInputs(txn);
         sayIgnored();
       } else {
-        appendInputs(txn);
+        appendInputs(fs, txn);
       }
       long prepared =
           prepare
@@ -186,7 +198,7 @@ final class TransactionAppendCommand implements Callable<Integer> {
   }
 
   /** A producer that failed leaves an empty input, which must not use up the sequence. */
-  private void appendInputs(Transaction txn) throws CommandFailure, IOException {
+  private void appendInputs(OnceFs fs, Transaction txn) throws CommandFailure, IOException {
     boolean allEmpty = true;
     for (int i = 0; i < operands.size(); i += 2) {
       String local = operands.get(i + 1);
@@ -203,6 +215,7 @@ final class TransactionAppendCommand implements Callable<Integer> {
           throw new CommandFailure(
               ExitCode.USAGE, "the input is empty, so sequence " + sequence + " was not used");
         }
+        prepareTarget(fs, i);
         txn.append(ClusterPath.normalize(operands.get(i)), in);
       }
     }

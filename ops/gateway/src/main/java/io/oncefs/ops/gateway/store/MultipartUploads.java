@@ -296,7 +296,8 @@ public final class MultipartUploads {
     if (!caller.secure()) {
       return;
     }
-    FilePermissions permissions = fs.permissions(source.file().path());
+    FilePermissions permissions =
+        fs.permissionsForCopy(source.file().path(), upload.object().path());
     byte[] value =
         (Integer.toOctalString(permissions.mode()) + " " + permissions.group()).getBytes(UTF_8);
     try {

@@ -409,8 +409,7 @@ public final class ObjectStore {
       String staged = staging.newPath();
       try {
         // Read before the clone, which checks that the path still leads to the same file.
-        FilePermissions limit =
-            caller.secure() ? fs.permissionsOf(List.of(from.path())).get(from.path()) : null;
+        FilePermissions limit = caller.secure() ? limitOfCopy(from, to) : null;
         FileInfo copy = caller.secure() && limit == null ? null : cloneOf(source.file(), staged);
         if (copy != null) {
           boolean known = source.digests().areOfContent(source.file());
@@ -462,6 +461,16 @@ public final class ObjectStore {
       update.contentAttribute(Digests.ATTRIBUTE, digests.text().getBytes(UTF_8));
       return new ObjectInfo(update.apply(unchanged(file)), digests);
     } catch (NotFound | PreconditionFailed changed) {
+      return null;
+    }
+  }
+
+  /** Returns the most that a copy may grant; null if the source is gone. */
+  private @Nullable FilePermissions limitOfCopy(ObjectPath from, ObjectPath to)
+      throws OnceFsException {
+    try {
+      return fs.permissionsForCopy(from.path(), to.path());
+    } catch (NotFound | NotADirectory gone) {
       return null;
     }
   }

@@ -54,7 +54,7 @@ public final class SegmentCopy {
     ObjectStore objects = new ObjectStore(caller);
     objects.checkWritable(target, conditions);
     checkTarget(fs, segment, target);
-    List<FilePermissions> limits = permissionsOf(segment.file());
+    List<FilePermissions> limits = permissionsOf(segment.file(), target);
     Staging staging = new Staging(caller);
     String staged = staging.newPath();
     fs.mkdirs(staging.directory());
@@ -71,11 +71,11 @@ public final class SegmentCopy {
     return new ObjectInfo(copy, content.digests());
   }
 
-  private List<FilePermissions> permissionsOf(FileInfo file) throws IOException {
+  private List<FilePermissions> permissionsOf(FileInfo file, ObjectPath target) throws IOException {
     if (!caller.secure()) {
       return List.of();
     }
-    FilePermissions permissions = fs.permissions(file.path());
+    FilePermissions permissions = fs.permissionsForCopy(file.path(), target.path());
     if (fs.stat(file.path()).id() != file.id()) {
       throw S3Error.contended(file.name());
     }

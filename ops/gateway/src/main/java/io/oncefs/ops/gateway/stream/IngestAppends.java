@@ -24,8 +24,13 @@ public final class IngestAppends {
   private static final Pattern SEGMENTS = Pattern.compile("/\\.segments(?=/|$)");
 
   private static final int FILES_MAX = 100_000;
+
+  /** An agent cannot choose a mode, and its logs may be private. So they get 640. */
+  private static final int OTHERS = 0b111;
+
   private static final StreamCreation.Request JSON_STREAM =
-      new StreamCreation.Request(new ContentType("application/json"), Expiry.NEVER, false, null);
+      new StreamCreation.Request(
+          new ContentType("application/json"), Expiry.NEVER, false, null, OTHERS);
 
   /**
    * A request whose lines are all stored.

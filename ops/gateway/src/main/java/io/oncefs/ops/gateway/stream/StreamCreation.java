@@ -29,9 +29,13 @@ public final class StreamCreation {
 
   private static final int PRIVATE_DIRECTORY = 0b111_000_000;
 
-  /** The headers of a request to create a stream. */
+  /**
+   * The headers of a request to create a stream.
+   *
+   * @param umask the permissions that a new stream must not have, unless it is a fork
+   */
   public record Request(
-      @Nullable ContentType type, Expiry expiry, boolean closed, @Nullable Fork fork) {}
+      @Nullable ContentType type, Expiry expiry, boolean closed, @Nullable Fork fork, int umask) {}
 
   /**
    * A stream that has the requested settings.
@@ -178,7 +182,7 @@ public final class StreamCreation {
       throws IOException {
     StreamConfig config = configOf(request);
     byte[] bytes = encode(config.type(), body);
-    FileBuilder file = fs.newFile(path).endsRecord(false);
+    FileBuilder file = fs.newFile(path).endsRecord(false).umask(request.umask());
     streams.attributesOfNew(fs, config, finalPath).forEach(file::attribute);
     var _ = bytes.length == 0 ? file.create() : file.put(new ByteArrayInputStream(bytes));
     return config;

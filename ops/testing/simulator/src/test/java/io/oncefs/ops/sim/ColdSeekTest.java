@@ -97,7 +97,8 @@ class ColdSeekTest {
                 false,
                 null,
                 bytes,
-                bytes.crc32c()));
+                bytes.crc32c(),
+                0));
       }
       change(id -> new FileChange.Concat(id, "/log", group, false));
       awaitCold(file, times.size());

@@ -192,7 +192,7 @@ class TreeCopyTest {
         fs.delete(live, true);
       }
       Map<String, List<Object>> restored =
-          copyAndObserve(new RestoredMetadata(fs, true, message -> {}), top + "/saved", live);
+          copyAndObserve(new RestoredMetadata(fs, true, true, message -> {}), top + "/saved", live);
 
       for (Map.Entry<String, List<Object>> each : original.entrySet()) {
         String file = each.getKey();

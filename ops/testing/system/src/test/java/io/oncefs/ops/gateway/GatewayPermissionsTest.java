@@ -562,4 +562,28 @@ class GatewayPermissionsTest {
       assertEquals("AccessDenied", errorOf(request));
     }
   }
+
+  @Test
+  void aCopyOutOfAPrivateBucketAndAnIngestedLogAreNotForEverybody() throws Exception {
+    Account user = Account.USERS.get(0);
+    S3Client s3 = CLIENTS.get(user);
+    CLUSTER.give("/closed", user.name(), SecureCluster.mode("700"));
+    CLUSTER.give("/published", user.name(), SecureCluster.mode("755"));
+    s3.putObject(put -> put.bucket("closed").key("report"), RequestBody.fromBytes(new byte[1]));
+
+    for (String bucket : List.of("closed", "published")) {
+      s3.copyObject(copy ->
+          copy.sourceBucket("closed")
+              .sourceKey("report")
+              .destinationBucket(bucket)
+              .destinationKey("copy"));
+    }
+    StreamClient agent =
+        streamClient().as(new AccessKeys(CLUSTER.admin).create(user.name(), List.of()).token());
+    agent.status("POST", "/.ingest/published/log", "{}", "Content-Type: application/json");
+
+    assertEquals(SecureCluster.mode("644"), CLUSTER.admin.permissions("/closed/copy").mode());
+    assertEquals(SecureCluster.mode("600"), CLUSTER.admin.permissions("/published/copy").mode());
+    assertEquals(SecureCluster.mode("640"), CLUSTER.admin.permissions("/published/log").mode());
+  }
 }

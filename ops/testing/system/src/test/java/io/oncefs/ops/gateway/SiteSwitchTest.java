@@ -117,11 +117,11 @@ class SiteSwitchTest {
       awaitCaughtUp(WEST, "/same");
       assertEquals("[]", between(EAST, WEST, 0, "verify", "/same").json().toString());
       assertTrue(
-          WEST.exits(0, "mirror", "promote", "--dry-run", "/same")
+          WEST.exits(0, "mirror", "promote", "--dry-run", "--writers-stopped", "/same")
               .err()
               .contains("it would have everything"));
       assertThrows(ReadOnly.class, () -> WEST.admin.deleteSnapshot("/same/monday"));
-      WEST.exits(0, "mirror", "promote", "/same");
+      WEST.exits(0, "mirror", "promote", "--writers-stopped", "/same");
     }
 
     List<String> commands =
@@ -221,7 +221,7 @@ class SiteSwitchTest {
       assertEquals("three ", east.get("/shop/orders?offset=" + second).body());
       assertTrue(EAST.exits(0, "mirror", "status").out().contains(WEST.masters()));
 
-      EAST.exits(0, "mirror", "promote", "/shop");
+      EAST.exits(0, "mirror", "promote", "--writers-stopped", "/shop");
       assertEquals(0, process.get(1, TimeUnit.MINUTES).exit());
       String lost = offsetOf(west.send("POST", "/shop/orders", "lost", TEXT));
       east.send("POST", "/shop/orders", "next", TEXT);
@@ -261,7 +261,7 @@ class SiteSwitchTest {
     Mirror mirror = mirror(EAST, WEST, root);
     try (mirror) {
       awaitCaughtUp(WEST, root);
-      WEST.admin.promoteMirror(root, false);
+      WEST.admin.promoteMirrorOfStoppedWriters(root);
     }
     byte[] difference = new byte[5 * 1_024 * mibPerFile];
     for (int file = 0; file < files; file++) {

@@ -132,7 +132,9 @@ class StoredDataIT {
 
       assertEquals(lines(1, 2_000), text(fs, "/snapshot/data/numbers"));
       assertEquals(lines(1, 20_000), text(fs, "/snapshot/data/large"));
-      fs.clone("/snapshot/logs/events", "/restored");
+      // Below feature level 12 the clone has no writers, so it is finished. Its own clone is not.
+      assertTrue(fs.clone("/snapshot/logs/events", "/finished").finished());
+      fs.clone("/finished", "/restored");
       fs.deleteSnapshot("/snapshot");
       try (Transaction txn = fs.transaction("upgraded", 1)) {
         txn.append("/restored", line(EVENTS + 1));

@@ -43,7 +43,7 @@ class KeyAuditTest {
       new SecureCluster(1, 5, Map.of("oncefs.chunkserver.key-file", KEY_FILE.toString()));
 
   @Test
-  void aMoveThatRemovesAKeyIsAuditedAndACopyKeepsIt() throws Exception {
+  void aPolicyThatRemovesAKeyIsAuditedAndACopyOrMoveKeepsIt() throws Exception {
     Files.createDirectories(KEY_FILE.getParent());
     Files.deleteIfExists(KEY_FILE);
     new KeyFile(KEY_FILE.toString(), new SystemEntropy()).addVersion("logs");
@@ -67,9 +67,13 @@ class KeyAuditTest {
     alice.rename("/home/secret/g", "/home/g");
 
     assertEquals("logs", alice.storagePolicy("/home/copy").orElseThrow().policy().key());
+    assertEquals("logs", alice.storagePolicy("/home/g").orElseThrow().policy().key());
+    CLUSTER.admin.clearStoragePolicy("/home/g");
     assertEquals(
         List.of(
-            "result=ok user=\"alice\" op=\"EndEncryption\" target=\"key logs of /home/g\""
+            "result=ok user=\""
+                + CLUSTER.admin.whoami().user()
+                + "\" op=\"EndEncryption\" target=\"key logs of /home/g\""
                 + " detail=\"\""),
         CLUSTER.audit.stream()
             .filter(each -> each.contains("EndEncryption"))

@@ -155,7 +155,7 @@ class MirrorTest {
       awaitCaughtUp("/pair/new");
       west.transactions().append("pair", 7, Map.of("/pair/old/log", "one\n".getBytes(UTF_8)));
       awaitCaughtUp("/pair/new");
-      west.promoteMirror("/pair/new", false);
+      west.promoteMirrorOfStoppedWriters("/pair/new");
       local.awaitPromotion();
     }
 
@@ -185,12 +185,13 @@ class MirrorTest {
     mirrorLocallyOnce("/behind");
     appendAs("behind-new", "/behind/in/log");
 
-    assertThrows(PreconditionFailed.class, () -> west.promoteMirror("/behind/copy", false));
+    assertThrows(
+        PreconditionFailed.class, () -> west.promoteMirrorOfStoppedWriters("/behind/copy"));
     assertEquals(List.of("behind-new"), west.uncopiedTransactionNames("/behind/copy"));
     String tls = "-Doncefs.tls.dir=" + WEST.adminDirectory();
     for (CommandResult each :
         List.of(
-            WEST.exits(5, "mirror", "promote", tls, "/behind/copy"),
+            WEST.exits(5, "mirror", "promote", tls, "--writers-stopped", "/behind/copy"),
             WEST.exits(5, "mirror", "promote", tls, "--dry-run", "/behind/copy"),
             WEST.exits(0, "mirror", "promote", tls, "--force", "/behind/copy"),
             WEST.exits(
@@ -233,7 +234,7 @@ class MirrorTest {
       east.transactions().append("files", 5, first);
       east.clone("/files-monday/log", "/files/log");
       awaitCaughtUp("/files");
-      west.promoteMirror("/files", false);
+      west.promoteMirrorOfStoppedWriters("/files");
     }
 
     assertTrue(west.transactions().append("files", 1, first).duplicate());
@@ -298,7 +299,7 @@ class MirrorTest {
       assertThrows(PermissionDenied.class, () -> append(after, "/logs/a", 6, "no "));
       assertThrows(PermissionDenied.class, () -> after.promoteMirror("/logs", false));
 
-      west.promoteMirror("/logs", false);
+      west.promoteMirrorOfStoppedWriters("/logs");
       mirror.awaitPromotion();
     }
     append(before, "/logs/a", 6, "three ");
@@ -319,7 +320,7 @@ class MirrorTest {
     }
     try (Mirror back = east.mirrorFrom(west, "/logs", "/logs", new MirrorOptions(0, true))) {
       eventually(() -> {
-        east.promoteMirror("/logs", false);
+        east.promoteMirrorOfStoppedWriters("/logs");
         return true;
       });
       back.awaitPromotion();
@@ -396,7 +397,7 @@ class MirrorTest {
             || east.mirrors().stream()
                 .anyMatch(each -> each.path().equals("/twin") && each.complete()));
     if (!command.isDone()) {
-      east.promoteMirror("/twin", false);
+      east.promoteMirrorOfStoppedWriters("/twin");
     }
 
     command.get(SecureCluster.WAIT_SECONDS, TimeUnit.SECONDS);

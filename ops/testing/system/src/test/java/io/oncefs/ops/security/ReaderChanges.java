@@ -285,7 +285,7 @@ final class ReaderChanges {
                           && each.state() == MirrorInfo.State.FOLLOWING
                           && each.currentAsOf().isAfter(began)));
     }
-    admin.promoteMirror(copy, false);
+    admin.promoteMirrorOfStoppedWriters(copy);
     admin.disableFeed(path);
     admin.delete(path, true);
     admin.rename(copy, path);

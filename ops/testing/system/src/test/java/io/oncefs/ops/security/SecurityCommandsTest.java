@@ -52,7 +52,10 @@ class SecurityCommandsTest {
     run(0, "chmod -R g+w,o=,u+X /d");
     assertEquals("", run(0, "chmod +t /d/e").err());
     assertTrue(run(0, "ls -ld /d/e").out().matches("(?s).*rwxrwx--T +alice +dev .*"));
-    assertTrue(run(0, "chmod +w,o-w /d").err().contains("no umask"));
+    run(0, "chmod 500 /d");
+    run(0, "chmod +w /d");
+    assertEquals(mode("700"), CLUSTER.admin.permissions("/d").mode());
+    run(0, "chmod 770 /d");
 
     assertEquals("1770", run(0, "stat /d/e -o json").json().get("mode").asText());
     assertEquals(

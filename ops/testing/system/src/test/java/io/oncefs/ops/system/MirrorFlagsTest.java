@@ -6,12 +6,14 @@ import static io.oncefs.ops.system.CommandLines.words;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.Mirror;
 import io.oncefs.client.MirrorInfo;
 import io.oncefs.client.MirrorOptions;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
@@ -150,5 +152,31 @@ class MirrorFlagsTest {
     assertFalse(isWritable("/forced"));
     ok(cancel + " --force");
     assertTrue(isWritable("/forced"));
+  }
+
+  @Test
+  void aMirrorWhoseSourceRunsIsPromotedOnlyIfItsWritersHaveStopped() throws IOException {
+    mirrorOnce(WEST.admin, "/live");
+    String promote = "mirror promote --masters " + WEST.masters() + " /live";
+
+    assertTrue(exits(5, promote).err().contains("switchover"));
+    exits(5, promote + " --dry-run");
+    ok(promote + " --writers-stopped");
+  }
+
+  @Test
+  void theLibraryRefusesAMirrorThatHearsFromItsSource() throws IOException {
+    EAST.write("/heard/log", "both");
+    try (Mirror _ = WEST.admin.mirrorFrom(EAST.admin, "/heard", "/heard", MirrorOptions.DEFAULT)) {
+      await()
+          .atMost(PATIENCE)
+          .until(() ->
+              WEST.admin.mirrors().stream()
+                  .anyMatch(each ->
+                      each.path().equals("/heard") && each.state() == MirrorInfo.State.FOLLOWING));
+
+      assertThrows(PreconditionFailed.class, () -> WEST.admin.promoteMirror("/heard", false));
+      WEST.admin.promoteMirrorOfStoppedWriters("/heard");
+    }
   }
 }

@@ -4,7 +4,6 @@ import io.oncefs.client.AppendCondition;
 import io.oncefs.client.Appender;
 import io.oncefs.client.AppenderBuilder;
 import io.oncefs.client.OnceFs;
-import io.oncefs.client.OnceFsException;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -25,6 +24,7 @@ import io.oncefs.ops.cli.file.transfer.AppendReport;
 import io.oncefs.ops.cli.file.transfer.LineRecords;
 import io.oncefs.ops.cli.file.transfer.SequencedSender;
 import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.cli.file.transfer.Umasks;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -251,11 +251,11 @@ public final class AppendCommand implements Callable<Integer> {
     }
   }
 
-  private void prepare(OnceFs fs) throws OnceFsException, CommandFailure {
+  private void prepare(OnceFs fs) throws IOException, CommandFailure {
     if (noCreate) {
       var _ = fs.stat(path);
     } else {
-      creation.prepare(fs, path);
+      creation.prepare(fs, path, Umasks.ofLocal(local));
     }
   }
 

@@ -16,6 +16,7 @@ import io.oncefs.ops.cli.file.transfer.AtomicLocalFile;
 import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.cli.file.transfer.Umasks;
 import io.oncefs.ops.cli.file.tree.ClusterTree;
 import io.oncefs.ops.cli.file.tree.LocalTree;
 import io.oncefs.ops.cli.file.tree.TreeCopy;
@@ -52,7 +53,8 @@ public final class GetCommand implements Callable<Integer> {
   @Option(
       names = {"-f", "--force"},
       description =
-          "Overwrite an existing local file, or the target of a link, keeping its permissions.")
+          "Overwrite an existing local file, or the target of a link, keeping its permissions as"
+              + " far as the source grants them.")
   private boolean force;
 
   @Parameters(
@@ -155,7 +157,8 @@ public final class GetCommand implements Callable<Integer> {
   }
 
   private Map<String, Object> fetch(OnceFs fs, Path target) throws IOException {
-    try (AtomicLocalFile file = AtomicLocalFile.begin(target)) {
+    int umask = Umasks.ofCluster(fs.permissionsForCopy(path, "/"), false);
+    try (AtomicLocalFile file = AtomicLocalFile.begin(target, umask)) {
       Map<String, Object> result = copy(fs, file.out());
       if (force) {
         file.replace();

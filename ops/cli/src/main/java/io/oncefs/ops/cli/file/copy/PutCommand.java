@@ -20,6 +20,7 @@ import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
 import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
+import io.oncefs.ops.cli.file.transfer.Umasks;
 import io.oncefs.ops.cli.file.transfer.Upload;
 import io.oncefs.ops.cli.file.transfer.UploadedPrefix;
 import io.oncefs.ops.cli.file.tree.ClusterTree;
@@ -200,7 +201,7 @@ public final class PutCommand implements Callable<Integer> {
 
   private Upload uploadResumably(OnceFs fs, InputStream in, String name, Progress progress)
       throws IOException, CommandFailure {
-    creation.prepare(fs, path);
+    creation.prepare(fs, path, Umasks.ofLocal(local));
     try (Appender appender = fs.appender(path).writer(name).open();
         UploadedPrefix stored =
             UploadedPrefix.of(
@@ -222,7 +223,18 @@ public final class PutCommand implements Callable<Integer> {
   private Upload uploadAtomically(OnceFs fs, InputStream in, NewFile newFile, Progress progress)
       throws IOException {
     MessageDigest digest = Streams.sha256();
-    FileUpload upload = newFile.at(fs, path).overwrite(force).upload();
+    int umask = Umasks.ofLocal(local);
+    if (force
+        && umask != 0
+        && NewFile.permissionsAt(fs, path).filter(old -> (old.mode() & umask) != 0).isPresent()) {
+      options.say(
+          "the new "
+              + path
+              + " gets a narrower mode, because "
+              + local
+              + " is private; oncefs chmod can share it");
+    }
+    FileUpload upload = newFile.withUmask(umask).at(fs, path).overwrite(force).upload();
     FileInfo file =
         new TemporaryUpload(upload, path, options::say)
             .put(new DigestInputStream(Streams.reporting(in, progress), digest));

@@ -141,7 +141,8 @@ public final class SnapshotCommand {
             "warning: this snapshot was taken below feature level 4, so it has no quotas,"
                 + " retention or finished states to restore");
       }
-      RestoredMetadata metadata = new RestoredMetadata(fs, force, options::say);
+      RestoredMetadata metadata =
+          new RestoredMetadata(fs, force, target.equals(original), options::say);
       Map<String, String> parents = new LinkedHashMap<>();
       String top = snapshot != null && target.equals(original) ? snapshot.path() : path;
       makeParents(fs, metadata, path, target, top, parents);

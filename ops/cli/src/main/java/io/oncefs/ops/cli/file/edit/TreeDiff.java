@@ -58,7 +58,11 @@ final class TreeDiff {
   }
 
   void compare(FileInfo before, FileInfo after) throws OnceFsException {
-    compare(before, after, fs.permissionsOf(List.of(before.path(), after.path())));
+    Map<String, FilePermissions> permissions = new HashMap<>();
+    for (FileInfo each : List.of(before, after)) {
+      permissions.put(each.path(), fs.originalPermissions(each.path()));
+    }
+    compare(before, after, permissions);
   }
 
   private void compare(FileInfo before, FileInfo after, Map<String, FilePermissions> permissions) {

@@ -50,12 +50,12 @@ enum Compression {
   }
 
   /** Decompresses an open file into a private temporary file, which has no name. */
-  LogFile expand(Path path, FileChannel compressed) throws IOException {
+  LogFile expand(Path path, FileChannel compressed, int umask) throws IOException {
     FileChannel plain =
         FileChannel.open(Files.createTempFile("oncefs-follow", ""), READ, WRITE, DELETE_ON_CLOSE);
     try {
       boolean whole = this == GZIP ? gunzip(compressed, plain) : run(path, compressed, plain);
-      return new LogFile(plain, !whole);
+      return new LogFile(plain, !whole, umask);
     } catch (IOException failed) {
       plain.close();
       throw failed;
@@ -97,9 +97,9 @@ enum Compression {
 
   /** The program opens the file by name, and a rotation may have given that to another file. */
   private static void requireUnmoved(Path path, FileChannel opened) throws IOException {
-    try (LogFile named = new LogFile(FileChannel.open(path), false)) {
+    try (LogFile named = new LogFile(FileChannel.open(path), false, 0)) {
       if (named.size() != opened.size()
-          || !named.has(0, new LogFile(opened, false).read(0, BUFFER_BYTES))) {
+          || !named.has(0, new LogFile(opened, false, 0).read(0, BUFFER_BYTES))) {
         throw new NoSuchFileException(path.toString());
       }
     }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file.follow;
 
+import io.oncefs.ops.cli.file.transfer.Umasks;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * deleted.
  *
  * @param damaged whether the file is compressed, and only its beginning could be decompressed
+ * @param umask the permissions that a copy of its lines must not have
  */
-record LogFile(FileChannel channel, boolean damaged) implements Closeable {
+record LogFile(FileChannel channel, boolean damaged, int umask) implements Closeable {
   private static final int SCAN_BYTES = 1 << 18;
   private static final byte[] ZEROS = new byte[SCAN_BYTES];
 
@@ -50,6 +52,7 @@ record LogFile(FileChannel channel, boolean damaged) implements Closeable {
      * @throws NoSuchFileException if it was renamed or deleted after it was listed
      */
     LogFile open() throws IOException {
+      int umask = Umasks.ofLocal(path);
       FileChannel channel = FileChannel.open(path);
       Listed now = at(path, compression);
       if (now == null || !now.key.equals(key)) {
@@ -57,10 +60,10 @@ record LogFile(FileChannel channel, boolean damaged) implements Closeable {
         throw new NoSuchFileException(path.toString());
       }
       if (compression == null) {
-        return new LogFile(channel, false);
+        return new LogFile(channel, false, umask);
       }
       try (channel) {
-        return compression.expand(path, channel);
+        return compression.expand(path, channel, umask);
       }
     }
   }

@@ -50,6 +50,7 @@ public final class LogFollower implements Closeable {
   private final LogGlob glob;
   private final WriterNames writers;
   private final RowPrinter rows;
+  private final TargetMode mode;
   private final Map<Path, LogShipper> shippers = new LinkedHashMap<>();
   private final Map<Path, Integer> missedSearches = new HashMap<>();
 
@@ -76,6 +77,7 @@ public final class LogFollower implements Closeable {
     this.glob = glob;
     this.writers = new WriterNames(glob, shipment.writer());
     this.rows = rows;
+    this.mode = new TargetMode(shipment);
   }
 
   /**
@@ -170,6 +172,7 @@ public final class LogFollower implements Closeable {
       if (incomplete != null && !incomplete.equals(shipper)) {
         incomplete.endLine();
       }
+      mode.admit(shipper.targetId(), shipper.umask());
       AppendResult result = shipper.ship(lines);
       incomplete = lines[lines.length - 1] == '\n' ? null : shipper;
       shipped = true;

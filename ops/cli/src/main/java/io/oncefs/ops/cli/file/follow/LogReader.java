@@ -358,6 +358,11 @@ final class LogReader implements Closeable {
     return lines.length > 0 ? consume(lines) : lines;
   }
 
+  /** Returns the umask of the file that the last lines came from. */
+  int umask() {
+    return source == null ? 0 : source.umask();
+  }
+
   private void setSource(LogFile file, @Nullable Object logKey) {
     source = file;
     sourceLogKey = logKey;

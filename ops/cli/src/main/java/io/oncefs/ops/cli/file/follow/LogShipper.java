@@ -103,6 +103,15 @@ final class LogShipper implements Closeable {
     return lines;
   }
 
+  /** Returns the permissions that a copy of the last poll's lines must not have. */
+  int umask() {
+    return reader.umask();
+  }
+
+  long targetId() {
+    return sender.current().fileId();
+  }
+
   Path log() {
     return log.path();
   }

@@ -9,15 +9,12 @@ import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.Destination;
 import io.oncefs.ops.cli.file.Operands;
 import io.oncefs.ops.cli.file.tree.TreeCopy;
-import io.oncefs.ops.cli.tier.KeyWarning;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code mv}: moves or renames files and directories. */
 @Command(
@@ -25,7 +22,7 @@ import picocli.CommandLine.Spec;
     description = "Moves or renames files and directories. Open appenders continue to work.",
     footer = {"oncefs mv /log /log.old", "oncefs mv '/incoming/*.csv' /old"})
 public final class MoveCommand implements Callable<Integer> {
-  @Spec private CommandSpec command = CommandSpec.create();
+
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private ConditionOptions condition = new ConditionOptions();
 
@@ -71,7 +68,7 @@ public final class MoveCommand implements Callable<Integer> {
   }
 
   private void move(OnceFs fs, String from, String to) throws OnceFsException {
-    KeyWarning key = new KeyWarning(fs, from);
+
     if (condition.isGiven()) {
       fs.replace(from, to, condition.on(fs, to));
     } else if (force) {
@@ -79,7 +76,6 @@ public final class MoveCommand implements Callable<Integer> {
     } else {
       fs.rename(from, to);
     }
-    key.check(to, command.commandLine().getErr());
   }
 
   private static String target(OnceFs fs, String from, String to)

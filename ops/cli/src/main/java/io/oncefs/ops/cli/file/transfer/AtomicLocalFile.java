@@ -43,25 +43,29 @@ public final class AtomicLocalFile implements AutoCloseable {
           PosixFilePermission.OTHERS_EXECUTE);
 
   private final Path target;
+  private final int umask;
   private final Path part;
   private final FileChannel channel;
 
-  private AtomicLocalFile(Path target, String partName, FileAttribute<?>... attributes)
+  private AtomicLocalFile(Path target, String partName, int umask, FileAttribute<?> mode)
       throws IOException {
     this.target = target;
+    this.umask = umask;
     this.part = target.resolveSibling(partName);
-    this.channel = FileChannel.open(part, Set.of(CREATE_NEW, WRITE), attributes);
+    this.channel = FileChannel.open(part, Set.of(CREATE_NEW, WRITE), mode);
   }
 
   /**
    * Creates an empty temporary file. If the target is a link, the file that it points to is
    * replaced.
+   *
+   * @param umask the permissions that the file must not have, besides those of the process's umask
    */
-  public static AtomicLocalFile begin(Path target) throws IOException {
+  public static AtomicLocalFile begin(Path target, int umask) throws IOException {
     // The name is random, because two processes may fetch to the same target. It omits the target's
     // name, which may already have the maximum length.
     long random = new RealHost(new HaltOnFault()).entropy().nextLong();
-    AtomicLocalFile file = begin(target, "get-" + Long.toHexString(random) + ".part");
+    AtomicLocalFile file = begin(target, "get-" + Long.toHexString(random) + ".part", umask);
     file.part.toFile().deleteOnExit();
     return file;
   }
@@ -70,10 +74,12 @@ public final class AtomicLocalFile implements AutoCloseable {
    * Creates the temporary file under a given name. The caller removes it if the process exits
    * early.
    */
-  public static AtomicLocalFile begin(Path target, String partName) throws IOException {
+  public static AtomicLocalFile begin(Path target, String partName, int umask) throws IOException {
+    Set<PosixFilePermission> mode =
+        Umasks.apply(umask, PosixFilePermissions.fromString("rw-rw-rw-"));
     return Files.exists(target)
-        ? new AtomicLocalFile(target.toRealPath(), partName, PRIVATE)
-        : new AtomicLocalFile(target, partName);
+        ? new AtomicLocalFile(target.toRealPath(), partName, umask, PRIVATE)
+        : new AtomicLocalFile(target, partName, umask, PosixFilePermissions.asFileAttribute(mode));
   }
 
   /** Returns the stream for the content. The caller must not close it. */
@@ -121,7 +127,7 @@ public final class AtomicLocalFile implements AutoCloseable {
       LOG.debug("could not preserve the owner of {}", target, notRoot);
     }
     PosixFileAttributes now = view.readAttributes();
-    Set<PosixFilePermission> permissions = new HashSet<>(old.permissions());
+    Set<PosixFilePermission> permissions = new HashSet<>(Umasks.apply(umask, old.permissions()));
     if (!now.group().equals(old.group())) {
       AS_OTHERS.forEach((group, others) -> {
         if (!old.permissions().contains(others)) {

@@ -23,6 +23,7 @@ import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.cli.file.transfer.Umasks;
 import io.oncefs.ops.cli.file.transfer.Upload;
 import io.oncefs.ops.encryption.DecryptionCheck;
 import java.io.IOException;
@@ -107,6 +108,9 @@ public final class ClusterTree implements FileTree {
     if (info.directory()) {
       return new Entry(info.path(), Kind.DIRECTORY, 0, "");
     }
+    if (isCursorOfAnother(info.path())) {
+      return new Entry(info.path(), Kind.SPECIAL, 0, "it is the cursor of another user's consumer");
+    }
     FileInfo exact = info.lengthExact() ? info : fs.stat(info.path());
     byte[] link = exact.length() == 0 ? fs.attributes(info.path()).get(LINK) : null;
     return link == null
@@ -115,9 +119,43 @@ public final class ClusterTree implements FileTree {
         : new Entry(info.path(), Kind.LINK, 0, new String(link, UTF_8));
   }
 
+  /** Cursors are private, and lie among the files that their consumers read. */
+  private boolean isCursorOfAnother(String path) throws OnceFsException {
+    try {
+      if (ClusterPath.name(ClusterPath.parent(path)).equals(".consumers")) {
+        var _ = fs.attributes(path);
+      }
+      return false;
+    } catch (PermissionDenied unreadable) {
+      return true;
+    }
+  }
+
   @Override
   public InputStream open(String path) throws OnceFsException {
     return fs.open(path);
+  }
+
+  @Override
+  public int umaskOf(Entry source, boolean guarded) throws OnceFsException {
+    String path = source.path();
+    return Umasks.ofCluster(
+        guarded ? fs.permissions(path) : fs.permissionsForCopy(path, "/"),
+        source.kind() == Kind.DIRECTORY);
+  }
+
+  @Override
+  public boolean narrow(String directory, int umask, boolean empty) throws OnceFsException {
+    int mode = umask == 0 ? 0 : fs.permissions(directory).mode();
+    if (empty && (mode & umask) != 0) {
+      try {
+        fs.chmod(directory, mode & ~umask);
+        return true;
+      } catch (PermissionDenied notOwner) {
+        return false;
+      }
+    }
+    return (mode & umask) == 0;
   }
 
   @Override
@@ -208,7 +246,9 @@ public final class ClusterTree implements FileTree {
 
   private Step add(NamespaceBatch batch, Transfer transfer, Progress progress) {
     byte[] content;
+    FileBuilder file;
     try (InputStream in = transfer.from().open(transfer.source().path())) {
+      file = builder(newFile, transfer);
       content = in.readNBytes(BATCHED_BYTES_MAX + 1);
     } catch (IOException unreadable) {
       return () -> {
@@ -220,11 +260,12 @@ public final class ClusterTree implements FileTree {
       return () -> write(transfer, progress);
     }
     progress.step(content.length);
-    return batch.put(builder(newFile, transfer), content)::check;
+    return batch.put(file, content)::check;
   }
 
-  private FileBuilder builder(NewFile file, Transfer transfer) {
-    return file.at(fs, transfer.target())
+  private FileBuilder builder(NewFile file, Transfer transfer) throws IOException {
+    return file.withUmask(transfer.umask())
+        .at(fs, transfer.target())
         .overwrite(transfer.replace())
         .temporaryPath(temporaryPath(transfer));
   }
@@ -234,7 +275,7 @@ public final class ClusterTree implements FileTree {
   }
 
   private static NewFile linkTo(String target) {
-    return new NewFile(FileSettings.DEFAULT, Map.of(LINK, target));
+    return new NewFile(FileSettings.DEFAULT, Map.of(LINK, target), 0);
   }
 
   /**
@@ -284,7 +325,7 @@ public final class ClusterTree implements FileTree {
   /** Creates an empty file that is no more open than the transfer's source and target. */
   private void create(NewFile file, String path, Transfer transfer) throws OnceFsException {
     List<FilePermissions> limits = new ArrayList<>(replaced(transfer).stream().toList());
-    NewFile.permissionsAt(fs, transfer.source().path()).ifPresent(limits::add);
+    limits.add(fs.permissionsForCopy(transfer.source().path(), transfer.target()));
     file.create(fs, path, limits);
   }
 
@@ -293,6 +334,9 @@ public final class ClusterTree implements FileTree {
     Entry source = transfer.source();
     if (cloning && tryClone(source.path(), path)) {
       progress.step(source.bytes());
+      if (metadata instanceof RestoredMetadata restored && !restored.keepsWriters(source.path())) {
+        fs.finish(path);
+      }
       return;
     }
     if (source.kind() == Kind.LINK) {
@@ -344,7 +388,9 @@ public final class ClusterTree implements FileTree {
   private NewFile likeSource(Entry source) throws OnceFsException {
     FileInfo file = fs.stat(source.path());
     return new NewFile(
-        new FileSettings(file.replication(), file.minimumReplicas(), file.chunkBytes()), Map.of());
+        new FileSettings(file.replication(), file.minimumReplicas(), file.chunkBytes()),
+        Map.of(),
+        0);
   }
 
   private boolean tryClone(String from, String to) throws OnceFsException {

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file.tree;
 
 import io.oncefs.client.FilePermissions;
+import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
@@ -40,7 +41,7 @@ public final class CopiedPermissions implements Metadata {
     if (exemption.isPresent() && retentions.setOn(target).isEmpty()) {
       fs.setRetention(target, exemption.get());
     }
-    Optional<FilePermissions> limit = empty ? NewFile.permissionsAt(fs, source) : Optional.empty();
+    Optional<FilePermissions> limit = empty ? limitOf(source, target) : Optional.empty();
     if (limit.isEmpty()) {
       return;
     }
@@ -87,7 +88,7 @@ public final class CopiedPermissions implements Metadata {
     if (exemption.isPresent()) {
       fs.setRetention(temporary, exemption.get());
     }
-    Optional<FilePermissions> found = NewFile.permissionsAt(fs, source);
+    Optional<FilePermissions> found = limitOf(source, target);
     if (found.isEmpty()) {
       return;
     }
@@ -107,5 +108,14 @@ public final class CopiedPermissions implements Metadata {
         inPlace.limitedBy(limit).equals(inPlace)
             ? inPlace
             : new FilePermissions("", limit.group(), inPlace.mode()));
+  }
+
+  /** Returns the most that a copy may grant, or nothing if its source is gone. */
+  private Optional<FilePermissions> limitOf(String source, String target) throws OnceFsException {
+    try {
+      return Optional.of(fs.permissionsForCopy(source, target));
+    } catch (NotFound gone) {
+      return Optional.empty();
+    }
   }
 }

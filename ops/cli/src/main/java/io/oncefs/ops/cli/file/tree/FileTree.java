@@ -54,6 +54,19 @@ public interface FileTree {
 
   InputStream open(String path) throws IOException;
 
+  /**
+   * Returns the permissions that a copy of an entry must not have in another tree.
+   *
+   * @param guarded whether the copy's directory keeps out everybody who cannot reach the entry
+   */
+  int umaskOf(Entry source, boolean guarded) throws IOException;
+
+  /**
+   * Takes permissions from a directory that receives a copy from another tree, if it is empty and
+   * the user may. Returns whether it lacks them afterwards.
+   */
+  boolean narrow(String directory, int umask, boolean empty) throws IOException;
+
   void makeDirectory(String path) throws IOException;
 
   /**
@@ -100,6 +113,17 @@ public interface FileTree {
    *
    * @param temporary a name that nobody else uses
    * @param replace whether the target exists and may be replaced
+   * @param guarded see {@link #umaskOf}
    */
-  record Transfer(FileTree from, Entry source, String target, String temporary, boolean replace) {}
+  record Transfer(
+      FileTree from,
+      Entry source,
+      String target,
+      String temporary,
+      boolean replace,
+      boolean guarded) {
+    int umask() throws IOException {
+      return source.kind() == Kind.LINK ? 0 : from.umaskOf(source, guarded);
+    }
+  }
 }

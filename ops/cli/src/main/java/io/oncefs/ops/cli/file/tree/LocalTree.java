@@ -4,20 +4,24 @@ import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.file.transfer.AtomicLocalFile;
+import io.oncefs.ops.cli.file.transfer.Umasks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The local file system as one end of a copy. */
@@ -127,6 +131,25 @@ public final class LocalTree implements FileTree {
   }
 
   @Override
+  public int umaskOf(Entry source, boolean guarded) throws IOException {
+    return Umasks.ofLocal(Path.of(source.path()));
+  }
+
+  @Override
+  public boolean narrow(String directory, int umask, boolean empty) throws IOException {
+    Path path = Path.of(directory);
+    Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
+    if (empty && (Umasks.modeOf(permissions) & umask) != 0) {
+      try {
+        Files.setPosixFilePermissions(path, Umasks.apply(umask, permissions));
+      } catch (FileSystemException notOwner) {
+        return false;
+      }
+    }
+    return (Umasks.modeOf(Files.getPosixFilePermissions(path)) & umask) == 0;
+  }
+
+  @Override
   public void makeDirectory(String path) throws IOException {
     Files.createDirectory(Path.of(path));
     DurableFiles.forceParent(Path.of(path));
@@ -170,7 +193,8 @@ public final class LocalTree implements FileTree {
       return;
     }
     try (InputStream in = transfer.from().open(transfer.source().path());
-        AtomicLocalFile file = AtomicLocalFile.begin(target, transfer.temporary())) {
+        AtomicLocalFile file =
+            AtomicLocalFile.begin(target, transfer.temporary(), transfer.umask())) {
       OutputStream out = file.out();
       byte[] buffer = new byte[BUFFER_BYTES];
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {

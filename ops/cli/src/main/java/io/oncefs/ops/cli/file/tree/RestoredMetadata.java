@@ -19,6 +19,7 @@ import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.protocol.security.Permission;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -50,6 +51,7 @@ public final class RestoredMetadata implements Metadata {
   private final OnceFs fs;
   private final Retentions retentions;
   private final boolean force;
+  private final boolean inPlace;
   private final Consumer<String> say;
   private final Identity user;
   private final boolean admin;
@@ -62,12 +64,16 @@ public final class RestoredMetadata implements Metadata {
   /**
    * Prepares one restore.
    *
+   * @param inPlace whether the target is the original path. Elsewhere it is a copy, which must not
+   *     let in those whom the directories above its source keep out.
    * @param say receives a warning for each target that differs from its snapshot afterwards
    */
-  public RestoredMetadata(OnceFs fs, boolean force, Consumer<String> say) throws OnceFsException {
+  public RestoredMetadata(OnceFs fs, boolean force, boolean inPlace, Consumer<String> say)
+      throws OnceFsException {
     this.fs = fs;
     this.retentions = new Retentions(fs);
     this.force = force;
+    this.inPlace = inPlace;
     this.say = say;
     this.user = fs.whoami();
     this.admin = user.role().equals("admin");
@@ -95,6 +101,20 @@ public final class RestoredMetadata implements Metadata {
     if (saved.isPresent()) {
       protect(saved.get(), target);
     }
+  }
+
+  private FilePermissions savedFor(String source, String target) throws OnceFsException {
+    return inPlace ? fs.originalPermissions(source) : fs.permissionsForCopy(source, target);
+  }
+
+  /** Returns whether the masters give this user's clone of a file that file's writers. */
+  boolean keepsWriters(String source) throws OnceFsException {
+    if (admin) {
+      return true;
+    }
+    FilePermissions saved = fs.permissions(source);
+    int write = user.groups().contains(saved.group()) ? Permission.WRITE << 3 : Permission.WRITE;
+    return saved.owner().equals(user.user()) || (saved.mode() & write) != 0;
   }
 
   private boolean mayChange(String directory) {
@@ -130,7 +150,7 @@ public final class RestoredMetadata implements Metadata {
 
   private void restrict(String source, String target, boolean empty)
       throws OnceFsException, CommandFailure {
-    FilePermissions saved = fs.permissions(source);
+    FilePermissions saved = savedFor(source, target);
     FilePermissions current = fs.permissions(target);
     boolean mayChmod = admin || current.owner().equals(user.user());
     // Take over an empty directory only if it has the default permissions, or those that an
@@ -249,7 +269,7 @@ public final class RestoredMetadata implements Metadata {
       // It has taken the retention of the replaced file.
       fs.clearRetention(target);
     }
-    fs.setPermissions(target, fs.permissions(source));
+    fs.setPermissions(target, savedFor(source, target));
   }
 
   @Override
@@ -286,7 +306,7 @@ public final class RestoredMetadata implements Metadata {
    */
   private void restore(String source, String path, String shown, boolean change)
       throws OnceFsException {
-    FilePermissions saved = fs.permissions(source);
+    FilePermissions saved = savedFor(source, shown);
     FilePermissions current = fs.permissions(path);
     boolean mayChmod = change && (admin || current.owner().equals(user.user()));
     if (mayChmod && !admin && (current.mode() & OWNER_READ_WRITE) != OWNER_READ_WRITE) {

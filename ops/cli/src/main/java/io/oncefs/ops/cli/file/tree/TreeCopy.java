@@ -67,6 +67,14 @@ public final class TreeCopy {
   /** The source and the target of each directory, after those below it. */
   private final List<Map.Entry<String, String>> entered = new ArrayList<>();
 
+  /**
+   * The target directories that are no more open than their sources. Complete before files are
+   * copied.
+   */
+  private final Set<String> guards = new HashSet<>();
+
+  private final Set<String> visited = new HashSet<>();
+
   private final AtomicLong copied = new AtomicLong();
   private final AtomicLong copiedBytes = new AtomicLong();
   private final AtomicLong unchanged = new AtomicLong();
@@ -296,11 +304,18 @@ public final class TreeCopy {
       to.list(target).forEach(each -> present.put(each.name(), each));
     }
     List<Entry> entries = from.list(source.path());
-    to.metadata()
-        .enterDirectory(
-            source.path(),
-            target,
-            present.keySet().stream().allMatch(TemporaryUpload::isTemporary));
+    boolean empty = present.keySet().stream().allMatch(TemporaryUpload::isTemporary);
+    to.metadata().enterDirectory(source.path(), target, empty);
+    // As for cp, the mode of a top that existed before is the user's choice.
+    boolean isOwn =
+        existing == null
+            || present.containsKey(names.marker())
+            || visited.contains(ClusterPath.parent(target));
+    visited.add(target);
+    if (!from.equals(to)
+        && to.narrow(target, from.umaskOf(source, isGuarded(target)), empty && isOwn)) {
+      guards.add(target);
+    }
     directories++;
     List<Entry> wanted =
         entries.stream().filter(each -> !TemporaryUpload.isTemporary(each.name())).toList();
@@ -321,6 +336,10 @@ public final class TreeCopy {
           () -> plan(each, path, present.get(each.name()), created, names));
     }
     entered.add(Map.entry(source.path(), target));
+  }
+
+  private boolean isGuarded(String target) {
+    return guards.contains(ClusterPath.parent(target));
   }
 
   private void copyFiles(String target, TemporaryNames names) throws InterruptedIOException {
@@ -387,7 +406,13 @@ public final class TreeCopy {
         to.writeAll(
                 batch.stream()
                     .map(each ->
-                        new Transfer(from, each.source(), each.target(), names.next(), false))
+                        new Transfer(
+                            from,
+                            each.source(),
+                            each.target(),
+                            names.next(),
+                            false,
+                            isGuarded(each.target())))
                     .toList(),
                 progress)
             .iterator();
@@ -431,7 +456,10 @@ public final class TreeCopy {
               + source.path()
               + "; add --force to replace it");
     }
-    to.write(new Transfer(from, source, task.target(), names.next(), existing != null), progress);
+    to.write(
+        new Transfer(
+            from, source, task.target(), names.next(), existing != null, isGuarded(task.target())),
+        progress);
     onCopied(source);
   }
 

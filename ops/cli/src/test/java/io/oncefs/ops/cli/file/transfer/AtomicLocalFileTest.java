@@ -16,7 +16,7 @@ class AtomicLocalFileTest {
   @Test
   void aFileThatAppearedMeanwhileIsNotOverwritten() throws Exception {
     Path target = directory.resolve("got");
-    try (AtomicLocalFile file = AtomicLocalFile.begin(target)) {
+    try (AtomicLocalFile file = AtomicLocalFile.begin(target, 0)) {
       file.out().write('x');
       Files.writeString(target, "another's");
       assertThrows(FileAlreadyExistsException.class, file::create);

@@ -141,7 +141,8 @@ final class StreamRequest {
         contentType(),
         Expiry.parse(header(Exchange.TTL), header(Exchange.EXPIRES_AT)),
         closes(),
-        fork());
+        fork(),
+        0);
   }
 
   private @Nullable Fork fork() throws StreamError {

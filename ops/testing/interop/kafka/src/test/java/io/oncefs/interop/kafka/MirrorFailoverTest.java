@@ -79,7 +79,7 @@ class MirrorFailoverTest {
       produce(producer);
       awaitEverything(east);
       stopWriters(shipper, worker);
-      east.oncefs("mirror", "promote", "/kafka");
+      east.oncefs("mirror", "promote", "--writers-stopped", "/kafka");
       assertEquals(0, mirror.waitFor());
       startWriters(east, worker);
       produce(producer);

@@ -51,7 +51,8 @@ final class Uploader extends EditActor {
                       overwrite,
                       condition,
                       content,
-                      content.crc32c());
+                      content.crc32c(),
+                      0);
                 },
                 MasterReply.Status.class),
         reply -> {

@@ -202,7 +202,8 @@ final class Eraser extends Actor {
               true,
               null,
               bytes,
-              bytes.crc32c());
+              bytes.crc32c(),
+              0);
     };
   }
 

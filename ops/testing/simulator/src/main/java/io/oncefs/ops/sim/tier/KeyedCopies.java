@@ -30,8 +30,8 @@ import java.util.function.Function;
 
 /**
  * Takes the chunks of encrypted files through random restores, copies, moves and policies, while
- * each earlier holder is deleted. A chunk must never get an image without a key, unless a reply has
- * announced that.
+ * each earlier holder is deleted. A chunk must never get an image without a key, unless the reply
+ * to a change of a policy has announced that.
  */
 final class KeyedCopies extends ActorWorkload {
   private static final long SECOND = 1_000_000_000L;
@@ -127,8 +127,7 @@ final class KeyedCopies extends ActorWorkload {
         delete(client, source);
         change(client, id -> new MasterRequest.Undelete(id, source, target));
       }
-      case MOVE ->
-          mayAnnounce(client, chunk, id -> new MasterRequest.Rename(id, source, target, false));
+      case MOVE -> change(client, id -> new MasterRequest.Rename(id, source, target, false));
       case POLICY -> {
         Policy policy = anyPolicy();
         mayAnnounce(client, chunk, id -> new FileChange.SetPolicy(id, from, policy));

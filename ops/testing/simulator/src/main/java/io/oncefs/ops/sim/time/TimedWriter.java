@@ -149,7 +149,8 @@ final class TimedWriter extends Actor {
                         false,
                         null,
                         bytes,
-                        bytes.crc32c()),
+                        bytes.crc32c(),
+                        0),
                 MasterReply.Status.class),
         stored -> onStored(record));
   }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs whole simulated clusters, each from its own seed. */
 @Tag("fixed")
@@ -166,6 +167,15 @@ class SimulationTest {
   void aConsumerGoesOnWhenARestoreAbortsItsStagedCommit() {
     SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 30);
     assertEquals(List.of(), new Simulation(167_521_127, plan).run().anomalies());
+  }
+
+  /** Each seed has a copy, a concat or a move that narrows a mode or must keep a key. */
+  @ParameterizedTest
+  @ValueSource(longs = {1_954_287_537, 1_954_287_588, 1_954_287_606, 1_954_287_680})
+  @Tag("long")
+  void copiesAndMovesKeepTheirProtectionBeforeAndAfterAnUpgrade(long seed) {
+    SimulationPlan plan = new SimulationPlan(Workload.SWARM, null, 30);
+    assertEquals(List.of(), new Simulation(seed, plan).run().anomalies());
   }
 
   @Test

@@ -37,6 +37,7 @@ public enum Check {
   DISRUPTED_CALL("a call succeeded during a restore or a switchover"),
   ACCOUNT_LENGTH("an account had to keep all of a length that was seen or acknowledged"),
   COPIED_KEY("the target of a clone, a concat or an undelete had to get the key of its source"),
+  MOVED_KEY("a file that was moved kept its key"),
   CURRENT_KEY("the current version of a key was not erased"),
   KEY_OUTAGE("a read of an encrypted chunk failed as unavailable while the key server was down"),
   SEEK("a reader that started at a time skipped no later append"),

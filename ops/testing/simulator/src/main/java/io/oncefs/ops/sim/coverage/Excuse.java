@@ -193,6 +193,10 @@ public enum Excuse {
       Check.COPIED_KEY,
       15,
       "the target had bytes, a policy or another owner; the reply must announce the lost key"),
+  MOVED_BEFORE_RAISE(
+      Check.MOVED_KEY,
+      25,
+      "the feature level was below 12; the move must be refused, or announce a lost key"),
   ROTATION_ROLLED_BACK(
       Check.CURRENT_KEY, 5, "a restore took a rotation back; repeating that rotation must help"),
   READ_FROM_CACHE(

@@ -1,8 +1,10 @@
 package io.oncefs.ops.sim.edit;
 
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
+import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CoverageCounts;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.FileChange;
@@ -19,6 +21,7 @@ import io.oncefs.protocol.FileChange.SetQuota;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.security.User;
 import java.util.List;
 import java.util.NavigableMap;
@@ -38,12 +41,18 @@ final class AccessModel {
   private static final int READ = 0b100;
   private static final int WRITE = 0b010;
   private static final int TRAVERSE = 0b001;
+  private static final int OTHERS = 0b111;
+  private static final String STRANGER = "stranger";
   private static final int NEW_FILE = 0b110_100_100;
   private static final Entry NEW_DIRECTORY = new Entry("", 0b111_101_101);
 
   private final NavigableMap<String, Entry> entries = new TreeMap<>();
   private final FileSystemModel model;
+  private final SimCluster cluster;
   private final CoverageCounts coverage;
+
+  /** Whether the masters narrow copies, which they do from feature level 12 on. */
+  private boolean narrows;
 
   /**
    * @param owner empty for the administrator
@@ -52,14 +61,25 @@ final class AccessModel {
     boolean allows(String user, int bits) {
       return ((owner.equals(user) ? mode >> 6 : mode) & bits) == bits;
     }
+
+    Entry closedIf(boolean closed) {
+      return closed ? new Entry(owner, mode & ~OTHERS) : this;
+    }
   }
 
-  AccessModel(FileSystemModel model, CoverageCounts coverage) {
+  AccessModel(FileSystemModel model, SimCluster cluster) {
     this.model = model;
-    this.coverage = coverage;
+    this.cluster = cluster;
+    this.coverage = cluster.coverage().counts();
   }
 
   void logged(Command command, Outcome outcome) {
+    narrows =
+        narrows
+            || (command instanceof Command.RaiseFeatureLevel raise
+                    ? raise.level()
+                    : cluster.read(Counters::level))
+                .includes(FeatureLevel.V12);
     if (command instanceof Command.DeleteEmptied) {
       entries.keySet().removeAll(model.takeEmptiedPaths());
     }
@@ -139,6 +159,11 @@ final class AccessModel {
                 && ((at(parent(path)).mode() & STICKY) == 0 || owns(user, path))));
   }
 
+  /** Whether a copy must be closed, because other users can reach it but not its source. */
+  private boolean leavesGuard(String source, String copy) {
+    return narrows && !has(STRANGER, source, 0) && has(STRANGER, copy, 0);
+  }
+
   private static String parent(String path) {
     return path.substring(0, path.lastIndexOf('/'));
   }
@@ -171,8 +196,19 @@ final class AccessModel {
     } else if (change instanceof PutFile) {
       entries.put(path, new Entry(user.isEmpty() ? at(path).owner() : user, at(path).mode()));
     } else if (change instanceof Clone clone) {
-      entries.put(path, new Entry(user, at(clone.source()).mode()));
+      entries.put(
+          path,
+          new Entry(user, at(clone.source()).mode()).closedIf(leavesGuard(clone.source(), path)));
     } else if (change instanceof Concat concat) {
+      boolean makesCopy =
+          narrows
+              && model.lastConcatFilledEmptyFile
+              && !concat.finish()
+              && (user.isEmpty() || owns(user, path));
+      boolean hasSecret =
+          concat.sources().stream()
+              .anyMatch(each -> !at(each).allows(STRANGER, READ) || leavesGuard(each, path));
+      entries.put(path, at(path).closedIf(makesCopy && hasSecret));
       concat.sources().forEach(entries::remove);
     } else if (change instanceof DeleteIf || change instanceof DeleteSnapshot) {
       TreeModel.remove(entries, path);
@@ -184,6 +220,7 @@ final class AccessModel {
     } else if (change instanceof CreateSnapshot snapshot) {
       TreeModel.remove(new TreeMap<>(entries), snapshot.source())
           .forEach((below, entry) -> entries.put(path + below, entry));
+      entries.put(path, at(path).closedIf(leavesGuard(snapshot.source(), path)));
     }
   }
 }

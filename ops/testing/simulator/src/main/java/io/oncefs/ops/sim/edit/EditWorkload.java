@@ -63,7 +63,7 @@ public class EditWorkload extends ActorWorkload {
     this.model = new FileSystemModel(cluster, run::anomaly);
     observe(model::logged);
     if (has(Feature.USERS)) {
-      observe(new AccessModel(model, cluster.coverage().counts())::logged);
+      observe(new AccessModel(model, cluster)::logged);
     }
   }
 

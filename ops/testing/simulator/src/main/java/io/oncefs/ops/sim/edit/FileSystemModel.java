@@ -5,11 +5,15 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.command.Candidate;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.Outcome;
 import io.oncefs.master.model.command.UnpublishedChunk;
+import io.oncefs.master.model.row.FileRow;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.coverage.CoverageCounts;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
@@ -37,11 +41,13 @@ import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.file.FileProperties.Quota;
 import io.oncefs.protocol.file.FileProperties.Retention;
 import io.oncefs.protocol.file.FileProperties.Usage;
 import io.oncefs.protocol.file.FileStatus;
 import io.oncefs.protocol.file.FileStatus.Access;
+import io.oncefs.protocol.tier.Tier;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -88,6 +94,9 @@ final class FileSystemModel {
   private final SimCluster cluster;
   private final Consumer<String> anomalies;
   private @Nullable Quota quota;
+
+  /** Whether the target of the latest concat had never had bytes. */
+  boolean lastConcatFilledEmptyFile;
 
   FileSystemModel(SimCluster cluster, Consumer<String> anomalies) {
     this.cluster = cluster;
@@ -515,6 +524,7 @@ final class FileSystemModel {
       return;
     }
     ModelFile target = sealedAndWritable(concat.path());
+    lastConcatFilledEmptyFile = target.bytes.length == 0;
     for (String path : concat.sources()) {
       ModelFile source = at(path);
       require(!source.hasOpenTail(), concat, "left out an open tail");
@@ -551,6 +561,7 @@ final class FileSystemModel {
                       && !meets(replace.path(), replace.condition()));
           case INVALID ->
               file == null
+                  || (change instanceof Concat concat && wouldDecrypt(concat))
                   || (change instanceof Truncate truncate
                       && (truncate.length() < file.firstOffset
                           || (!file.hasOpenTail() && truncate.length() > file.bytes.length)))
@@ -560,6 +571,24 @@ final class FileSystemModel {
           default -> true;
         };
     require(justified, change, "was refused without reason:", refused);
+  }
+
+  /** Whether a source has a key, while the policy of the target has a tier but no key. */
+  private boolean wouldDecrypt(Concat concat) {
+    Policy target = policyOf(concat.path());
+    return !concat.finish()
+        && target.key().isEmpty()
+        && !target.tier().equals(Tier.REPLICATED)
+        && concat.sources().stream().anyMatch(each -> !policyOf(each).key().isEmpty());
+  }
+
+  private Policy policyOf(String path) {
+    return cluster.read(rows -> {
+      FileRow file = new FileTree(rows).walk(new FilePath(path)).found();
+      PropertyIndex.AppliedPolicy applied =
+          file == null ? null : new PropertyIndex(rows).policy(file);
+      return applied == null ? new Policy(Tier.REPLICATED, 0) : applied.policy();
+    });
   }
 
   private Map<String, ModelFile> below(String directory) {

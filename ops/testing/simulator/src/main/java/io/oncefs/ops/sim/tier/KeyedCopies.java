@@ -1,10 +1,13 @@
 package io.oncefs.ops.sim.tier;
 
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.FileExtent;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.tiers.TierIndex;
 import io.oncefs.master.model.command.Command;
 import io.oncefs.master.model.command.ImageStep;
@@ -12,10 +15,12 @@ import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.Excuse;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.cluster.FeatureLevel;
 import io.oncefs.protocol.file.FileOptions;
 import io.oncefs.protocol.file.FileProperties.Policy;
 import io.oncefs.protocol.tier.Tier;
@@ -26,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -127,7 +133,12 @@ final class KeyedCopies extends ActorWorkload {
         delete(client, source);
         change(client, id -> new MasterRequest.Undelete(id, source, target));
       }
-      case MOVE -> change(client, id -> new MasterRequest.Rename(id, source, target, false));
+      case MOVE -> {
+        if (!move(client, chunk, source, target)) {
+          holders.put(chunk, from);
+          stays = true;
+        }
+      }
       case POLICY -> {
         Policy policy = anyPolicy();
         mayAnnounce(client, chunk, id -> new FileChange.SetPolicy(id, from, policy));
@@ -136,6 +147,27 @@ final class KeyedCopies extends ActorWorkload {
     if (!stays) {
       delete(client, from);
     }
+  }
+
+  /** Returns false if the masters refuse the move until the feature level is raised. */
+  private boolean move(SimClient client, ChunkId chunk, String source, String target) {
+    boolean beforeRaise = !cluster.read(Counters::level).includes(FeatureLevel.V12);
+    checks().completeUnless(beforeRaise, Excuse.MOVED_BEFORE_RAISE);
+    CompletableFuture<MasterReply.Status> reply =
+        client
+            .session()
+            .change(
+                id -> new MasterRequest.Rename(id, source, target, false),
+                MasterReply.Status.class);
+    Throwable thrown = run.await(reply.handle((_, failure) -> failure), "a move without faults");
+    if (beforeRaise
+        && thrown != null
+        && OperationFailed.failureOf(thrown).kind() == Failure.Kind.UPGRADE_REQUIRED) {
+      return false;
+    } else if (!run.await(reply, "a move without faults").lostKey().isEmpty() && beforeRaise) {
+      holders.remove(chunk);
+    }
+    return true;
   }
 
   private void restore(SimClient client, String from, String to) {

@@ -99,6 +99,12 @@ class LauncherTest {
   }
 
   @Test
+  void keepsMalformedBase64FromTheVectorCode() throws Exception {
+    fakeJvm("echo \"$@\" >\"$RECORDED\"\n");
+    assertTrue(recorded("bin/oncefs gateway").contains("-XX:-UseBASE64Intrinsics"));
+  }
+
+  @Test
   void refusesAnOlderJava() throws Exception {
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"21.0.8\"\n");
     String said = recorded("PATH=$JAVA_HOME/bin:$PATH bin/oncefs version 2>\"$RECORDED\"");

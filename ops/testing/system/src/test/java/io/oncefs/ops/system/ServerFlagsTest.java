@@ -186,4 +186,19 @@ class ServerFlagsTest {
   private String health() {
     return CommandResult.run(words("cluster health --config ?", config)).out();
   }
+
+  @Test
+  void aRollingRestartAsksForTheChoiceOfPlaintextBeforeItStopsAnything() throws Exception {
+    startMaster();
+    ok("add-chunkserver --dir ? --port ?", home, port + 3);
+    Path pid = home.resolve("run/master-" + port + ".pid");
+    String before = Files.readString(pid);
+    configure("oncefs.chunkserver.bind", "0.0.0.0");
+
+    CommandResult refused = CommandResult.run("rolling-restart", "--dir", home.toString());
+
+    assertEquals(2, refused.exit(), refused.toString());
+    assertTrue(refused.err().contains("oncefs.plaintext = true"), refused.toString());
+    assertEquals(before, Files.readString(pid));
+  }
 }

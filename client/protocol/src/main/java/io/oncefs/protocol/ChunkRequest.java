@@ -557,6 +557,11 @@ public sealed interface ChunkRequest {
      */
     long BUCKET_EXPIRES = 8;
 
+    /** The warning of an inspection that may not read the lifecycle rules. */
+    String RULES_UNREADABLE =
+        "the bucket's lifecycle rules could not be read, so check that none expires or archives the"
+            + " objects";
+
     Tier tier();
 
     /** Returns the first chunk id for a task that concerns no chunk. */

@@ -14,6 +14,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.chunk.tier.TierSettings;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.ChunkRequest.TierTask;
 import io.oncefs.protocol.tier.Tier;
 import java.io.IOException;
 import java.net.URI;
@@ -225,6 +226,12 @@ class S3BucketClientTest {
     assertWarns("has object lock", client.inspect(tier));
     store.settings.put("object-lock", "");
     assertWarns("check them yourself: object lock", client.inspect(tier));
+  }
+
+  @Test
+  void saysWhenItMayNotReadTheLifecycleRules() throws IOException {
+    store.settings.put("lifecycle", "");
+    assertEquals(List.of(TierTask.RULES_UNREADABLE), client.inspect(tier));
   }
 
   @Test

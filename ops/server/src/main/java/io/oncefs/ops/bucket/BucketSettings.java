@@ -2,6 +2,7 @@ package io.oncefs.ops.bucket;
 
 import io.oncefs.chunk.tier.BucketClient;
 import io.oncefs.common.Printable;
+import io.oncefs.protocol.ChunkRequest.TierTask;
 import io.oncefs.protocol.tier.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -103,6 +104,9 @@ final class BucketSettings {
       throw new BucketClient.Expiring(warnings.get(0));
     } else if (use == Use.TIER && outage != null) {
       throw new IOException("cannot read the bucket's lifecycle rules", outage);
+    } else if (use == Use.TIER && !unreadable.isEmpty()) {
+      unreadable.clear();
+      warnings.add(TierTask.RULES_UNREADABLE);
     }
     if (read("versioning", this::isVersioned, false)
         && rules.stream().allMatch(each -> each.noncurrentVersionExpiration() == null)) {

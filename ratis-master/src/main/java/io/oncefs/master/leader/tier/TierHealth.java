@@ -117,11 +117,16 @@ final class TierHealth {
     return damage;
   }
 
-  /** Remembers the settings of the bucket. An inspection that has failed changes nothing. */
+  /**
+   * Remembers the settings of the bucket. An inspection that has failed changes nothing, and a
+   * known rule counts until an inspection shows that it is gone.
+   */
   void recordInspection(ChunkReply reply) {
     if (reply instanceof ChunkReply.Texts found) {
       warnings = found.texts();
-      expiry = "";
+      if (!warnings.contains(TierTask.RULES_UNREADABLE)) {
+        expiry = "";
+      }
     } else if (isExpiring(reply) && reply instanceof Refused refused) {
       if (expiry.isEmpty()) {
         LOG.error("moving the chunks of tier {} back: {}", tier, refused.message());
